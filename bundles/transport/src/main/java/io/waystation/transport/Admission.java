@@ -7,8 +7,10 @@ import io.waystation.spi.cluster.ClusterId;
 import io.waystation.transport.features.ForeignCluster;
 
 import java.security.SecureRandom;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -28,6 +30,7 @@ final class Admission {
     private final NodeId self;
     private final Supplier<Optional<ClusterId>> confirmedId;
     private final ReplicaAlarms alarms;
+    private final Map<NodeId, String> refusedClusters = new ConcurrentHashMap<>();
     private final long incarnation = new SecureRandom().nextLong();
     private final long startedNs = System.nanoTime();
     private final CompletableFuture<String> duplicate = new CompletableFuture<>();
@@ -64,8 +67,13 @@ final class Admission {
         String own = ownId();
         String other = greeting.clusterId();
         if (own.isEmpty() || other.isEmpty() || own.equals(other)) {
+            if (!own.isEmpty() && own.equals(other) && refusedClusters.remove(peer) != null) {
+                // The peer has switched to this cluster, as each node does during a restore.
+                alarms.clear(ForeignCluster.ALARM, peer.value());
+            }
             return Optional.empty();
         }
+        refusedClusters.put(peer, other);
         new ForeignCluster(self, own, peer, other).raise(alarms, true);
         return Optional.of("(node " + peer + ") belongs to another cluster, " + other);
     }
@@ -96,6 +104,10 @@ final class Admission {
                     "Node %s is already running at %s, as node %s reports. This process is a duplicate and stops. To move the node, stop the other process first; to add a node, use 'waystation join' in a new home."
                             .formatted(self, other.address(), peer));
         }
+    }
+
+    boolean hasRefusedCluster(ClusterId other) {
+        return refusedClusters.containsValue(other.value());
     }
 
     private String ownId() {

@@ -5,6 +5,7 @@ import io.waystation.spi.WaystationException;
 import io.waystation.spi.alarm.NodeAlarmSource;
 import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.cluster.ClusterFeatures;
+import io.waystation.spi.cluster.ClusterId;
 import io.waystation.spi.cluster.ClusterUpgrade;
 import io.waystation.spi.cluster.UpgradeStatus;
 import io.waystation.spi.env.NodeClock;
@@ -101,6 +102,7 @@ public final class TransportComponent
 
     private final NodeTransport transport;
     private final NodeFeatures features;
+    private final Admission admission;
     private final TlsService tls;
     private final NodeClock clock;
     private final TransportAlarms alarms = new TransportAlarms();
@@ -131,7 +133,7 @@ public final class TransportComponent
         features =
                 new NodeFeatures(
                         self, data, isStandalone, environment, membershipFile(data), alarms);
-        Admission admission = new Admission(self, features::confirmedId, alarms);
+        admission = new Admission(self, features::confirmedId, alarms);
         if (isStandalone) {
             transport = new StandaloneTransport(self);
             clock = machine;
@@ -149,7 +151,7 @@ public final class TransportComponent
             reportRejoining();
         }
         if (transport instanceof TcpTransport tcp) {
-            requireUnique(tcp, admission, duplicate);
+            requireUnique(tcp, duplicate);
         }
     }
 
@@ -192,7 +194,7 @@ public final class TransportComponent
      * Fails if another process runs under this node's id. Every service that clients or peers can
      * observe depends on this component, so none starts before the check.
      */
-    private void requireUnique(TcpTransport tcp, Admission admission, Consumer<String> stop) {
+    private void requireUnique(TcpTransport tcp, Consumer<String> stop) {
         tcp.probePeers();
         String reason = admission.duplicate().getNow("");
         if (!reason.isEmpty()) {
@@ -229,6 +231,11 @@ public final class TransportComponent
     @Override
     public List<ReplicaAlarm> alarms() {
         return alarms.list();
+    }
+
+    @Override
+    public boolean hasRefusedCluster(ClusterId other) {
+        return admission.hasRefusedCluster(other);
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.waystation.spi.store.BackupSettings;
 import io.waystation.spi.store.GroupStore;
 import io.waystation.spi.store.GroupStoreProvider;
 import io.waystation.spi.store.RestoreLog;
+import io.waystation.spi.store.StagedRestore;
 import io.waystation.spi.store.StoreDamagedException;
 
 import org.slf4j.Logger;
@@ -49,11 +50,22 @@ public final class RestoredStore {
         verify(directory);
         try (GroupStore store = stores.openWithFsync(group, directory)) {
             LogReplay replay = new LogReplay(store);
-            RestoreLog.read(directory, frame -> add(replay, frame));
+            LogFrame[] last = new LogFrame[1];
+            RestoreLog.read(
+                    directory,
+                    frame -> {
+                        add(replay, frame);
+                        last[0] = frame;
+                    });
+            Path unlink = directory.resolve(StagedRestore.UNLINK);
+            if (Files.exists(unlink)) {
+                replay.unlinkAfter(last[0]).ifPresent(frame -> add(replay, frame));
+            }
             CompletableFuture<Boolean> durable = new CompletableFuture<>();
             store.log().force(() -> durable.complete(true));
             durable.join();
             AdoptedLog.mark(store.log(), Term.NONE);
+            DurableFiles.delete(unlink);
             DurableFiles.delete(RestoreLog.in(directory));
             LOG.info(
                     "Group {} is restored and continues at position {}",

@@ -30,7 +30,10 @@ public record RetainedStore(
         /** The store was replaced with a copy of the master's store. */
         REBUILT,
         /** The store was replaced with a snapshot from the other disaster-recovery site. */
-        RESEEDED;
+        RESEEDED,
+
+        /** The store was replaced by a restore from a backup. */
+        RESTORED;
 
         /** Returns the name in lower case. */
         public String label() {

@@ -40,7 +40,8 @@ public final class RetainedStores {
     private static final int NUMBER_MAX = 10_000;
     private static final String GROUP = "([A-Za-z0-9_-]{1,64})";
     private static final Pattern RETAINED =
-            Pattern.compile(GROUP + "\\.(removed|left|damaged|rebuilt|reseeded)(-[0-9]+)?");
+            Pattern.compile(
+                    GROUP + "\\.(removed|left|damaged|rebuilt|reseeded|restored)(-[0-9]+)?");
     private static final Pattern SEED_DIRECTORY = Pattern.compile(GROUP + "\\.dr");
     private static final String REPLACED_BY_SEED = "replaced-";
 

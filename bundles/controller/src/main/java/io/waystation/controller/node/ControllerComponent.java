@@ -31,6 +31,7 @@ import org.slf4j.LoggerFactory;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Runs the controller on a cluster node, and registers its services, including mastership for the
@@ -86,12 +87,20 @@ public final class ControllerComponent {
             @Reference PeerDirectory peers) {
         ControllerOptions options =
                 ControllerOptions.of(
-                                new NodeId(settings.node_id()),
-                                settings.cluster_nodes(),
-                                settings.controller_voters(),
-                                settings.broker_groups(),
-                                Path.of(settings.data_folder()).resolve("controller"))
-                        .withRecoveryWaitMs(settings.controller_recoveryWaitMs());
+                        new NodeId(settings.node_id()),
+                        settings.cluster_nodes(),
+                        settings.controller_voters(),
+                        settings.broker_groups(),
+                        Path.of(settings.data_folder()).resolve("controller"));
+        Optional<List<NodeId>> voters = new InitialVoters(Path.of(settings.data_folder())).read();
+        if (voters.isPresent()) {
+            options = options.restored(voters.get(), topology.current());
+
+            // A new controller waits for all known nodes, and the settings may name removed
+            // ones.
+            peers.forget(topology.current().removedNodes());
+        }
+        options = options.withRecoveryWaitMs(settings.controller_recoveryWaitMs());
         ThreadEnvironment environment =
                 new ThreadEnvironment(
                         (name, e) -> LOG.error("A task of {} failed", name, e),

@@ -6,6 +6,7 @@ import io.waystation.controller.protocol.VoterOptions;
 import io.waystation.spi.Check;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
+import io.waystation.spi.topology.Topology;
 
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -66,6 +67,17 @@ record ControllerOptions(NodeId self, VoterOptions voters, Path directory) {
                         voters.groups(),
                         TimeUnit.MILLISECONDS.toNanos(waitMs)),
                 directory);
+    }
+
+    /**
+     * Returns the options of a restored cluster, whose topology defines the groups that it names.
+     */
+    ControllerOptions restored(List<NodeId> initialVoters, Topology topology) {
+        Map<GroupName, List<NodeId>> groups = new TreeMap<>(voters.groups());
+        groups.keySet().removeAll(topology.groups().keySet());
+        groups.keySet().removeAll(topology.deletedGroups());
+        return new ControllerOptions(
+                self, new VoterOptions(initialVoters, voters.times(), groups), directory);
     }
 
     private static NodeId name(String node) {

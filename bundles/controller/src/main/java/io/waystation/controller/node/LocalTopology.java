@@ -1,7 +1,9 @@
 package io.waystation.controller.node;
 
+import io.waystation.controller.admin.ControllerSeeds;
 import io.waystation.controller.protocol.TopologyCodec;
 import io.waystation.spi.Check;
+import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.file.DurableFiles;
 import io.waystation.spi.topology.ClusterTopology;
@@ -29,12 +31,14 @@ import java.util.zip.CRC32C;
  * so the name server and the brokers start from it before the controller has a quorum. Thread-safe.
  */
 @Component(
-        service = {ClusterTopology.class, LocalTopology.class},
+        service = {ClusterTopology.class, LocalTopology.class, ControllerSeeds.class},
         immediate = true,
         configurationPid = "io.waystation.node",
         configurationPolicy = ConfigurationPolicy.REQUIRE)
-public final class LocalTopology implements ClusterTopology {
+public final class LocalTopology implements ClusterTopology, ControllerSeeds {
     private static final Logger LOG = LoggerFactory.getLogger(LocalTopology.class);
+
+    private static final String FILE = "topology";
 
     private final Path file;
     private final NodeInfo self;
@@ -50,7 +54,7 @@ public final class LocalTopology implements ClusterTopology {
     }
 
     LocalTopology(NodeDescription description, String version) {
-        file = description.dataDirectory().resolve("topology");
+        file = description.dataDirectory().resolve(FILE);
         self = description.node(version);
         seeds = description.seeds(self);
         stored = description.isStandalone() ? Topology.EMPTY : read(file);
@@ -103,17 +107,28 @@ public final class LocalTopology implements ClusterTopology {
     synchronized void update(Topology next) throws IOException {
         try {
             if (!next.equals(stored)) {
-                ByteBuffer bytes = TopologyCodec.encode(next);
-                DurableFiles.replace(
-                        file,
-                        ByteBuffer.allocate(Integer.BYTES + bytes.remaining())
-                                .putInt(checksum(bytes))
-                                .put(bytes)
-                                .array());
+                write(file, next);
                 stored = next;
             }
         } finally {
             current = next;
         }
+    }
+
+    private static void write(Path file, Topology topology) throws IOException {
+        ByteBuffer bytes = TopologyCodec.encode(topology);
+        DurableFiles.replace(
+                file,
+                ByteBuffer.allocate(Integer.BYTES + bytes.remaining())
+                        .putInt(checksum(bytes))
+                        .put(bytes)
+                        .array());
+    }
+
+    /** The new controller adopts the topology as it does after losing its data. */
+    @Override
+    public void write(Path directory, Topology topology, List<NodeId> voters) throws IOException {
+        write(directory.resolve(FILE), topology);
+        new InitialVoters(directory).write(voters);
     }
 }

@@ -39,6 +39,7 @@ public record ClusterRecovery(Home home, Settings settings) {
     public QuorumRecovery.Plan run(@Nullable Set<NodeId> lost, boolean isDryRun)
             throws IOException {
         new ClusterRestore(home).requireComplete();
+        new RestoreSwitch(home).requireNone();
         QuorumRecovery.Request request =
                 new QuorumRecovery.Request(
                         new NodeId(settings.text("node.id")),

@@ -23,7 +23,14 @@ record ClusterRestore(Home home) {
      * to the old cluster's logs, terms and id.
      */
     private static final List<String> REPLACED =
-            List.of("groups", "controller", "topology", "cluster.properties", "cluster-nodes");
+            List.of(
+                    "groups",
+                    "controller",
+                    "topology",
+                    "cluster.properties",
+                    "cluster-nodes",
+                    "initial-voters",
+                    "restore-staged");
 
     /** Returns the paths that a restore would delete. */
     List<Path> replaced() {

@@ -38,8 +38,8 @@ public record NodeReset(Home home) {
                     "groups|container|node\\..*|emergency-reserve|lost\\+found|reset-[0-9]+|"
                             + String.join(
                                     "|", REJOINING, NEW_NODE, CLUSTER_STATE, OfflineAudit.SPOOL));
-    private static final Pattern QUARANTINED =
-            Pattern.compile(".*\\.(removed|left|damaged|rebuilt|reseeded)(-[0-9]+)?");
+    static final Pattern QUARANTINED =
+            Pattern.compile(".*\\.(removed|left|damaged|rebuilt|reseeded|restored)(-[0-9]+)?");
 
     /** A rename of a file or directory. */
     public record Move(Path source, Path target) {}
@@ -98,7 +98,7 @@ public record NodeReset(Home home) {
                 StandardOpenOption.APPEND);
     }
 
-    private static Path firstUnusedPath(Path directory, String prefix) {
+    static Path firstUnusedPath(Path directory, String prefix) {
         return IntStream.iterate(1, number -> number + 1)
                 .mapToObj(number -> directory.resolve(prefix + number))
                 .filter(path -> !Files.exists(path))

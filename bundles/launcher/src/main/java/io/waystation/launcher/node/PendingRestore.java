@@ -37,6 +37,7 @@ final class PendingRestore {
 
     static void runIfRequested(Home home, Settings settings) throws IOException {
         new ClusterRestore(home).requireComplete();
+        new RestoreSwitch(home).runIfDecided();
         ClusterRecovery.requireComplete(home);
         Path request = home.data().resolve("restore");
         if (!Files.exists(request)) {

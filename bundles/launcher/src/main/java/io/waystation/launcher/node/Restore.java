@@ -7,6 +7,7 @@ import io.waystation.spi.NodeId;
 import io.waystation.spi.file.DurableFiles;
 import io.waystation.spi.store.BackupSettings;
 import io.waystation.spi.store.RestoredGroup;
+import io.waystation.spi.store.StagedRestore;
 import io.waystation.store.lmdb.backup.Backup;
 import io.waystation.store.lmdb.backup.RestorePoint;
 import io.waystation.store.lmdb.env.Directories;
@@ -231,6 +232,7 @@ public record Restore(Home home, Settings settings, List<RestoredGroup> unlisted
                             });
             return;
         }
+        new RestoreSwitch(home).requireNone();
         if (isNewNode()) {
             markNew();
         }
@@ -243,7 +245,7 @@ public record Restore(Home home, Settings settings, List<RestoredGroup> unlisted
      * earlier release wrote the restored data, and that an upgrade has yet to be finalized.
      */
     private void markNew() throws IOException {
-        DurableFiles.replace(home.data().resolve("new-node"), "");
+        DurableFiles.replace(home.data().resolve(StagedRestore.NEW_NODE), "");
     }
 
     private void stage(@Nullable BackupSettings saved) throws IOException {

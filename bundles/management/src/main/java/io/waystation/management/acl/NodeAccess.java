@@ -201,6 +201,11 @@ public final class NodeAccess implements ClientAccess, NodeAlarmSource {
         return own;
     }
 
+    /** Returns whether shared key-values turn access control on. */
+    public static boolean isOn(Map<String, String> shared) {
+        return StoredClientUsers.isOn(shared);
+    }
+
     /**
      * Connects this component to the console's key-value store. If the store has lost the client
      * users, they are restored from this node's cached copy. From then on, a standalone node reads

@@ -53,8 +53,7 @@ public record RestorePlan(
     private static String obstacle(
             String group, Map<String, String> strategies, boolean isStandalone) {
         if (!isStandalone) {
-            return "a cluster is restored with all nodes stopped: run 'waystation backup restore'"
-                    + " on each of them";
+            return "a cluster is restored as a whole: use 'waystation cluster restore'";
         }
         if (!strategies.containsKey(group)) {
             return "the backup is of group %s, and this node has %s"

@@ -7,6 +7,7 @@ import io.waystation.management.state.LocalSettings;
 import io.waystation.management.state.PeriodicRefresh;
 import io.waystation.spi.store.BackupSettings;
 import io.waystation.spi.store.RestoredGroup;
+import io.waystation.spi.store.StagedRestore;
 import io.waystation.spi.transport.NodeTransport;
 
 import org.jspecify.annotations.Nullable;
@@ -72,7 +73,10 @@ public final class DataProtection {
         this.transport = transport;
         data = Path.of(settings.data_folder());
         new LinkSetup(new LocalSettings(context), data).serve(calls);
-        if (isRestoring() || !settings.backup_directory().isEmpty()) {
+        // A staged restore needs the management service to learn whether it was decided.
+        if (isRestoring()
+                || Files.exists(new StagedRestore(data).directory())
+                || !settings.backup_directory().isEmpty()) {
             poller.start();
         }
     }

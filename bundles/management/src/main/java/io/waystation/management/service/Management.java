@@ -33,6 +33,8 @@ import io.waystation.management.monitoring.Monitoring;
 import io.waystation.management.plugin.PluginExtensions;
 import io.waystation.management.plugin.PluginPanels;
 import io.waystation.management.quarantine.QuarantineAgent;
+import io.waystation.management.restore.RestoreAgent;
+import io.waystation.management.restore.RestoreParts;
 import io.waystation.management.rpc.NodeCalls;
 import io.waystation.management.state.Controller;
 import io.waystation.management.state.LocalBroker;
@@ -183,6 +185,7 @@ public final class Management {
                                 ::capture,
                         data,
                         settings.backup_passphraseFile());
+        settingsBackup.applyPendingLocally(transport.features().clusterId());
         backups =
                 new BackupRuns(
                         new LocalBroker(context),
@@ -210,6 +213,21 @@ public final class Management {
         boolean unused = localKey.delete();
         localKey.createIfAbsent();
         resumeToken = new ResumeToken(data, clock);
+        RestoreAgent restores =
+                new RestoreAgent(
+                        new RestoreParts(
+                                context,
+                                transport,
+                                topology,
+                                nodeCalls,
+                                shared.keyValues(),
+                                new GroupReader(cluster, controller),
+                                guard,
+                                restarts,
+                                Optional::empty,
+                                settings.cluster_name(),
+                                settings.cluster_nodes().length == 0,
+                                data));
         parts =
                 new Operator.Parts(
                         lookup.self(),
@@ -234,6 +252,7 @@ public final class Management {
                                         topology,
                                         new LocalBroker(context))
                                 .serve(nodeCalls),
+                        restores,
                         history,
                         alarms,
                         nodeAlarms,
@@ -523,6 +542,7 @@ public final class Management {
         alarmSources.forEach(ServiceRegistration::unregister);
         parts.clusterBackups().close();
         backups.close();
+        parts.restores().close();
         cluster.close();
         sampler.close();
         alarmPolling.close();

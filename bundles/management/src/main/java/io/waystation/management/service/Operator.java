@@ -57,6 +57,8 @@ import io.waystation.management.quarantine.QuarantineAgent;
 import io.waystation.management.quarantine.Quarantines;
 import io.waystation.management.resilience.LayoutReader;
 import io.waystation.management.resilience.Resilience;
+import io.waystation.management.restore.RestoreAgent;
+import io.waystation.management.restore.Restores;
 import io.waystation.management.retention.RetentionActions;
 import io.waystation.management.rpc.NodeCalls;
 import io.waystation.management.setup.NodeSetup;
@@ -105,6 +107,7 @@ public final class Operator {
     private final Zones zones;
     private final Backups backups;
     private final ClusterBackups clusterBackups;
+    private final Restores restores;
     private final History history;
     private final Alarms alarms;
     private final ClusterSettings settings;
@@ -170,6 +173,7 @@ public final class Operator {
         diagnostics = new Diagnostics(context, parts.logDirectory());
         backups = new Backups(context, session, parts.backups(), parts.self(), parts.data());
         clusterBackups = new ClusterBackups(context, parts.clusterBackups());
+        restores = new Restores(context, parts.restores());
         history = new History(context, parts.history());
         alarms = new Alarms(context, parts.alarms(), parts.shared());
         settings = new ClusterSettings(context, parts.shared());
@@ -219,6 +223,7 @@ public final class Operator {
             BackupRuns backups,
             ClusterBackupService clusterBackups,
             QuarantineAgent quarantine,
+            RestoreAgent restores,
             HistoryStore history,
             AlarmBoard alarms,
             NodeAlarms nodeAlarms,
@@ -336,6 +341,10 @@ public final class Operator {
 
     public ClusterBackups clusterBackups() {
         return clusterBackups;
+    }
+
+    public Restores restores() {
+        return restores;
     }
 
     /** Returns the cluster's metrics history. */

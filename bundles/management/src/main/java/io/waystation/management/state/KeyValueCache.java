@@ -210,6 +210,12 @@ public final class KeyValueCache implements AutoCloseable {
         }
     }
 
+    /** Changes only this node's cache. In a cluster, it lasts until the controller has values. */
+    public synchronized void overlay(Function<KeyValues, Map<String, String>> work) {
+        Map<String, String> changes = work.apply(current);
+        boolean unused = changes.isEmpty() || changeLocally(current.revision(), changes);
+    }
+
     private synchronized boolean changeLocally(long seenRevision, Map<String, String> changes) {
         KeyValues.Result result =
                 current.apply(new ChangeKeyValues(random.nextLong(), seenRevision, changes));

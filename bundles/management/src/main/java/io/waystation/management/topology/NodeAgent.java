@@ -89,7 +89,8 @@ public final class NodeAgent {
         return new Findings(problems);
     }
 
-    private Set<String> strategies() {
+    /** Returns the installed replication strategies that a group of a cluster can use. */
+    public Set<String> strategies() {
         Set<String> names = new TreeSet<>();
         try {
             for (var reference : container.getServiceReferences(ReplicationStrategy.class, null)) {

@@ -49,6 +49,12 @@ public final class SettingsBackup {
 
     private static final String DOCUMENT_IMPORTED = "restored.configuration";
 
+    /** The prefix of a restored value that is imported although it belongs to no section. */
+    public static final String INSTALLED = "install.";
+
+/** The prefix of a restored key whose remainder is a prefix of the key-values to delete. */
+public static final String REMOVED = "remove.";
+
     private final KeyValueCache store;
     private final Optional<Controller> controller;
     private final Optional<DocumentPart> document;
@@ -223,6 +229,25 @@ public final class SettingsBackup {
         }
     }
 
+    /**
+     * Applies the accounts of a restore to this node's cache, so that the replaced ones cannot sign
+     * in while the cluster has no controller yet. Call it at startup.
+     */
+    public void applyPendingLocally(Optional<ClusterId> cluster) {
+        Path file = data.resolve(BackupSettings.PENDING);
+        String importer = store.current().values().get(VALUES_IMPORTED);
+        try {
+            if (Files.exists(file)
+                    && cluster.filter(id -> controller.isPresent() && id.value().equals(importer))
+                            .isEmpty()) {
+                BackupSettings restored = BackupSettings.read(file, "");
+                store.overlay(shared -> changes(shared, restored));
+            }
+        } catch (IOException | ManagementException | WaystationException e) {
+            LOG.debug("Cannot apply {} yet; its import reports why", file, e);
+        }
+    }
+
     /** Returns the alarms about damaged files of a restore that has not been imported yet. */
     public NodeAlarmSource alarms() {
         return damage;
@@ -291,6 +316,15 @@ public final class SettingsBackup {
         for (SettingsSection section : SettingsSection.values()) {
             changes.putAll(section.changes(shared.values(), restored.values()));
         }
+        restored.values()
+                .forEach(
+                        (key, value) -> {
+                            if (key.startsWith(INSTALLED)) {
+                                changes.put(key.substring(INSTALLED.length()), value); }
+else if (key.startsWith(REMOVED)) {
+shared.values().keySet().stream().filter(each -> each.startsWith(key.substring(REMOVED.length()))).forEach(each -> changes.put(each, ""));
+}
+                        });
         return changes;
     }
 }

@@ -59,6 +59,11 @@ public interface ClusterFeatures {
         return false;
     }
 
+    /** Returns whether this node refuses peers that have another cluster id. */
+    default boolean isIdConfirmed() {
+        return clusterId().isPresent();
+    }
+
     /**
      * Returns whether the given feature level is active, so that data may be written and sent in
      * the formats that it introduced.

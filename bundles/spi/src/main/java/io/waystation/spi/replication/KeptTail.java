@@ -20,7 +20,7 @@ import java.util.List;
  * @param keptAtMs the time of truncation, in epoch ms
  * @param bytes the size of the entry's files
  * @param cause {@link #TRUNCATED} for a log tail. For a store, one of {@code rebuilt}, {@code
- *     damaged}, {@code reseeded}, {@code removed} or {@code left}
+ *     damaged}, {@code reseeded}, {@code restored}, {@code removed} or {@code left}
  * @param detail why the data was quarantined and, if its messages cannot be read, why not. It is in
  *     English and may be empty
  */

@@ -2,6 +2,7 @@ package io.waystation.spi.transport;
 
 import io.waystation.spi.NodeId;
 import io.waystation.spi.cluster.ClusterFeatures;
+import io.waystation.spi.cluster.ClusterId;
 import io.waystation.spi.env.NodeClock;
 import io.waystation.spi.tls.NodeTls;
 
@@ -50,5 +51,13 @@ public interface NodeTransport {
     /** Returns this node's TLS service. */
     default NodeTls tls() {
         return NodeTls.disabled();
+    }
+
+    /**
+     * Returns whether this node has refused an authenticated peer because it belongs to the given
+     * other cluster. Only the latest refusal of each peer counts. Non-blocking.
+     */
+    default boolean hasRefusedCluster(ClusterId other) {
+        return false;
     }
 }

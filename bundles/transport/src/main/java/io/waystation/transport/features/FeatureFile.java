@@ -2,8 +2,10 @@ package io.waystation.transport.features;
 
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.cluster.ClusterId;
 import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.file.DurableFiles;
+import io.waystation.spi.store.StagedRestore;
 
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
@@ -28,7 +30,7 @@ final class FeatureFile {
      * The marker file that {@code waystation backup restore} creates. It shows that no node has run
      * on the restored data yet.
      */
-    private static final String NEW_NODE_MARKER = "new-node";
+    private static final String NEW_NODE_MARKER = StagedRestore.NEW_NODE;
 
     private final Path data;
     private final Path file;
@@ -46,6 +48,21 @@ final class FeatureFile {
     /** Returns whether this is the first start after a restore. */
     boolean isRestored() {
         return Files.exists(data.resolve(NEW_NODE_MARKER));
+    }
+
+    /** Returns the cluster id that a restore has assigned, if this is the first start after it. */
+    Optional<ClusterId> assignedId() {
+        Path marker = data.resolve(NEW_NODE_MARKER);
+        try {
+            return Optional.of(
+                            isRestored()
+                                    ? Files.readString(marker, StandardCharsets.ISO_8859_1)
+                                    : "")
+                    .filter(text -> text.startsWith(StagedRestore.ASSIGNED_ID))
+                    .map(text -> new ClusterId(text.substring(StagedRestore.ASSIGNED_ID.length())));
+        } catch (IOException e) {
+            throw new WaystationException(Category.FATAL, "Cannot read " + marker + ": " + e, e);
+        }
     }
 
     /**

@@ -51,7 +51,10 @@ record FeatureState(
          * The node is a member of a cluster that has had this feature level since it was created.
          */
         MEMBER,
-        /** An operator raised the cluster to this feature level by finalizing an upgrade. */
+        /**
+         * An operator raised the cluster to this feature level by finalizing an upgrade, or
+         * restored it at this level.
+         */
         FINALIZED
     }
 

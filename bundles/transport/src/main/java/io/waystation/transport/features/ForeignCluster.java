@@ -6,6 +6,9 @@ import io.waystation.spi.alarm.ReplicaAlarms;
 
 /** A conflict between the cluster ids of this node and a peer. Immutable. */
 public record ForeignCluster(NodeId self, String ownId, NodeId peer, String peerId) {
+    /** The kind of the alarm. */
+    public static final String ALARM = "FOREIGN_CLUSTER";
+
     /**
      * How long the alarm stays active after it was last raised. This exceeds the interval at which
      * the peer reconnects or announces its cluster id, so the alarm stays active while the conflict
@@ -25,10 +28,10 @@ public record ForeignCluster(NodeId self, String ownId, NodeId peer, String peer
                         : "Their ids come from an earlier release and could not be reconciled.";
         alarms.raise(
                 new ReplicaAlarm(
-                        "FOREIGN_CLUSTER",
+                        ALARM,
                         peer.value(),
                         0,
-                        "Node %s belongs to cluster %s, but node %s belongs to cluster %s. %s If they are meant to be one cluster, stop the node with the wrong id and run 'waystation node reset' on it."
+                        "Node %s belongs to cluster %s, but node %s belongs to cluster %s. %s If they are meant to be one cluster, stop the node with the wrong id and run 'waystation node reset' on it. During a restore, wait instead: each node switches by itself."
                                 .formatted(peer, peerId, self, ownId, effect)),
                 ALARM_MS);
     }

@@ -93,7 +93,8 @@ public final class NodeFeatures implements ClusterFeatures, ClusterUpgrade, Auto
         this.self = self;
         this.environment = environment;
         file = new FeatureFile(data);
-        Optional<FeatureState> stored = membership.load(file, isStandalone);
+        Optional<FeatureState> stored =
+                membership.load(file, isStandalone).or(() -> storeAssignedId(file, environment));
         FeatureState loaded = stored.orElseGet(this::initialState);
         Stage inCluster = loaded.stage() == Stage.STANDALONE ? Stage.JOINING : loaded.stage();
         FeatureState first =
@@ -124,6 +125,31 @@ public final class NodeFeatures implements ClusterFeatures, ClusterUpgrade, Auto
      */
     private FeatureLevel requiredLevel() {
         return newerLogs.isEmpty() ? level() : state.level();
+    }
+
+    /**
+     * Stores the id that a restore has assigned. It is confirmed from the start, so that this node
+     * never connects to one that still has the data from before the restore.
+     */
+    private static Optional<FeatureState> storeAssignedId(
+            FeatureFile file, NodeEnvironment environment) {
+        Optional<FeatureState> assigned =
+                file.assignedId()
+                        .map(
+                                id ->
+                                        new FeatureState(
+                                                Stage.FINALIZED,
+                                                FeatureLevel.LATEST,
+                                                id,
+                                                environment.clock().wallMs(),
+                                                true));
+        assigned.ifPresent(file::write);
+        return assigned;
+    }
+
+    @Override
+    public boolean isIdConfirmed() {
+        return confirmedId().isPresent();
     }
 
     private FeatureState initialState() {
@@ -297,7 +323,9 @@ public final class NodeFeatures implements ClusterFeatures, ClusterUpgrade, Auto
                     state.stage() == Stage.JOINING
                             && !next.clusterId().equals(membership.recordedId());
             tryMoveTo(next);
-            if (isOtherCluster && next.equals(state)) {
+            // A finalized cluster was upgraded or restored, so its own nodes provide the
+            // controller.
+            if (isOtherCluster && next.equals(state) && next.stage() != Stage.FINALIZED) {
                 // The rejoin is complete: all nodes had lost their data, and they have now formed a
                 // new cluster.
                 membership.rejoined();

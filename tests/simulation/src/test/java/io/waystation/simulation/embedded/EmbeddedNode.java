@@ -18,6 +18,7 @@ import io.waystation.spi.mastership.Mastership;
 import io.waystation.spi.mastership.MastershipProvider;
 import io.waystation.spi.route.RouteRegistry;
 import io.waystation.spi.site.SiteConfigurations;
+import io.waystation.spi.store.BackupRestores;
 import io.waystation.spi.store.GroupStoreProvider;
 import io.waystation.spi.transport.NodeTransport;
 import io.waystation.store.lmdb.LmdbGroupStoreProvider;
@@ -39,6 +40,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -73,6 +75,8 @@ public final class EmbeddedNode {
     private Duration clockOffset = Duration.ZERO;
     private @Nullable ComponentRuntime runtime;
     private volatile @Nullable NodeApi api;
+    private volatile boolean isRestartRequested;
+    private volatile CountDownLatch restoreHold = new CountDownLatch(0);
 
     /**
      * Creates the node's home directory and settings, without starting the node.
@@ -112,6 +116,13 @@ public final class EmbeddedNode {
 
     public Path data() {
         return home.data();
+    }
+
+    /**
+     * Returns whether the node has asked its launcher for a restart, which the test must perform.
+     */
+    public boolean isRestartRequested() {
+        return isRestartRequested;
     }
 
     public boolean isRunning() {
@@ -185,6 +196,11 @@ public final class EmbeddedNode {
                 UnaryOperator.class,
                 new SettingsEditor(home, Map.of()),
                 Map.of("waystation.node", "settings"));
+        isRestartRequested = false;
+        registerService(
+                Runnable.class,
+                () -> isRestartRequested = true,
+                Map.of("waystation.node", "restart"));
         for (String report : List.of("problem", "duplicate")) {
             Consumer<String> launcher =
                     text -> {
@@ -221,6 +237,14 @@ public final class EmbeddedNode {
     private Object decorate(Class<?> type, Object service) {
         if (type == NodeTransport.class) {
             return partitions.decorate((NodeTransport) service);
+        }
+        if (type == BackupRestores.class) {
+            return ComponentRuntime.proxy(
+                    type,
+                    (_, method, arguments) -> {
+                        restoreHold.await();
+                        return ComponentRuntime.forward(method, service, arguments);
+                    });
         }
         if (type == MastershipProvider.class) {
             return skipHandOverOnCrash(MastershipProvider.class, service);
@@ -271,6 +295,7 @@ public final class EmbeddedNode {
     public void stop() throws Exception {
         api = null;
         disk.resume();
+        resumeRestores();
         ComponentRuntime stopping = runtime;
         runtime = null;
         if (stopping != null) {
@@ -296,6 +321,15 @@ public final class EmbeddedNode {
     /** Sets the offset of the node's clock, which takes effect at the next start. */
     public void setClockOffset(Duration offset) {
         clockOffset = offset;
+    }
+
+    /** Blocks the staging of restored stores until {@link #resumeRestores} or the next stop. */
+    public void holdRestores() {
+        restoreHold = new CountDownLatch(1);
+    }
+
+    public void resumeRestores() {
+        restoreHold.countDown();
     }
 
     public void stallDisk() {

@@ -50,6 +50,12 @@ public final class NodeApi {
         return new NodeApi(this, post("/set-up", body));
     }
 
+    /** Returns a client that is signed in as the administrator of {@link #setUp}. */
+    public NodeApi asAdministrator() {
+        return new NodeApi(
+                this, post("/session", Map.of("name", "admin", "password", "password-of-admin")));
+    }
+
     public JsonNode get(String path) {
         return get(path, Map.of());
     }

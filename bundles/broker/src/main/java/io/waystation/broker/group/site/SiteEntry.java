@@ -20,7 +20,7 @@ import java.nio.charset.StandardCharsets;
  * int8   1 if the log is stale, otherwise 0
  * int64  divergence position
  * int64  log id
- * int32  epoch number
+ * int32  epoch number; 0 if a restore has ended the link
  * int64  position of the record that starts the epoch
  * int64  end of the log before that record (fork position)
  * int64  position of the record that started the previous epoch

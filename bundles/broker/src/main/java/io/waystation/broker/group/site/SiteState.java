@@ -12,7 +12,9 @@ import io.waystation.spi.store.StateChanges;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
@@ -95,6 +97,22 @@ public final class SiteState {
         return point;
     }
 
+    /**
+     * Returns a record that ends the log's link to another site, or empty if it has none.
+     * Afterwards the log is like one that was never linked. Only a restore may append it, because
+     * the other site does not learn of it.
+     */
+    public Optional<BatchRecord> unlinkRecord(long timeMs) {
+        long end = point.position();
+        return Optional.of(epoch())
+                .filter(SiteEpoch::isLinked)
+                .map(
+                        linked ->
+                                SiteEntry.starting(
+                                                new SiteEpoch(0, 0, linked.primary(), end, end, -1))
+                                        .toRecord(end, timeMs, 0));
+    }
+
     /** Returns the end of the committed log, including the {@link HeldRecords}. */
     public LogPoint committed() {
         LogPoint applied = point;
@@ -169,7 +187,11 @@ public final class SiteState {
     public void apply(BatchRecord record, StateChanges changes) {
         lineage.apply(record, changes);
         SiteEntry found = SiteEntry.in(record);
-        if (found != null) {
+        if (found != null && !found.epoch().isLinked()) {
+            entry = SiteEntry.NONE;
+            synchronousFrom = -1;
+            List.of(ENTRY_KEY, POINT_KEY, SYNC_KEY).forEach(changes::delete);
+        } else if (found != null) {
             entry = found;
             changes.put(ENTRY_KEY, found.encode());
         }

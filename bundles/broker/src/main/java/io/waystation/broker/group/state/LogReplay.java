@@ -1,11 +1,14 @@
 package io.waystation.broker.group.state;
 
 import io.waystation.broker.group.site.SiteState;
+import io.waystation.spi.log.BatchRecord;
+import io.waystation.spi.log.FrameKind;
 import io.waystation.spi.log.LogFrame;
 import io.waystation.spi.log.MessageLog;
 import io.waystation.spi.store.GroupStore;
 
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Applies committed log frames to a store before a group engine starts using that store. Not
@@ -13,6 +16,7 @@ import java.util.List;
  */
 public final class LogReplay {
     private final MessageLog log;
+    private final SiteState site;
     private final Applier applier;
 
     /** Applies all frames that the store's log already holds. */
@@ -20,7 +24,8 @@ public final class LogReplay {
         GroupState state = new GroupState(new PendingState(store));
         state.load(store.state());
         log = store.log();
-        applier = new Applier(store, state, new SiteState(store));
+        site = new SiteState(store);
+        applier = new Applier(store, state, site);
         applyAll();
     }
 
@@ -33,6 +38,22 @@ public final class LogReplay {
             log.append(List.of(frame));
             applyAll();
         }
+    }
+
+    /**
+     * Returns the frame that ends the log's link to another site, or empty if it has none.
+     *
+     * @param last the last frame of the log, which must hold a record
+     */
+    public Optional<LogFrame> unlinkAfter(LogFrame last) {
+        return site.unlinkRecord(BatchRecord.of(last.payload()).storeTimeMs())
+                .map(
+                        record ->
+                                new LogFrame(
+                                        last.index() + 1,
+                                        last.term(),
+                                        FrameKind.RECORD,
+                                        record.bytes()));
     }
 
     private void applyAll() {

@@ -2,24 +2,31 @@ package io.waystation.store.lmdb.backup;
 
 import io.waystation.spi.Check;
 import io.waystation.spi.GroupName;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.file.DurableFiles;
 import io.waystation.spi.store.BackupArchive;
 import io.waystation.spi.store.BackupProgress;
+import io.waystation.spi.store.BackupRestores;
 import io.waystation.spi.store.BackupSets;
 import io.waystation.spi.store.BackupSummary;
+import io.waystation.spi.store.StagedRestore;
 import io.waystation.spi.store.StoredBackup;
 
 import org.osgi.service.component.annotations.Component;
 
+import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * The OSGi service that lists and verifies backups of LMDB stores and maintains their set
+ * The OSGi service that lists, verifies and restores backups of LMDB stores and maintains their set
  * manifests. Stateless.
  */
 @Component
-public final class LmdbBackupArchive implements BackupArchive, BackupSets {
+public final class LmdbBackupArchive implements BackupArchive, BackupSets, BackupRestores {
 
     @Override
     public List<StoredBackup> in(Path directory) {
@@ -56,5 +63,41 @@ public final class LmdbBackupArchive implements BackupArchive, BackupSets {
     @Override
     public void abandon(Path directory) {
         BackupSet.in(directory).ifPresent(BackupSet::abandon);
+    }
+
+    @Override
+    public long restore(BackupRestores.Request request, Path store, BackupProgress progress) {
+        Backup backup = verified(request.backup(), progress);
+        Path baseDirectory = request.base();
+        // An empty base has no record from which the later backup could continue.
+        Backup base =
+                Optional.ofNullable(baseDirectory)
+                        .map(directory -> verified(directory, progress))
+                        .filter(each -> each.position() > 0)
+                        .orElse(null);
+        RestorePoint point =
+                request.untilMs() == 0
+                        ? RestorePoint.endOf(backup)
+                        : RestorePoint.atOrEmpty(
+                                Instant.ofEpochMilli(request.untilMs()), backup, base);
+        Check.that(
+                request.nextPosition() > backup.position(),
+                "no offset gap after %s",
+                backup.position());
+        point.restoreTo(
+                store, false, request.nextPosition() - backup.position(), request.promotionMin());
+        try {
+            DurableFiles.replace(store.resolve(StagedRestore.UNLINK), "");
+        } catch (IOException e) {
+            throw new WaystationException(
+                    Category.ERROR, "The backup cannot be restored to " + store + ": " + e, e);
+        }
+        return point.position();
+    }
+
+    private static Backup verified(Path directory, BackupProgress progress) {
+        Backup backup = Backup.in(directory).getFirst();
+        long unused = backup.verify(progress);
+        return backup;
     }
 }

@@ -77,6 +77,17 @@ public final class RestorePoint {
      *     time
      */
     public static RestorePoint at(Instant time, Backup backup, @Nullable Backup base) {
+        RestorePoint point = atOrEmpty(time, backup, base);
+        Check.input(
+                point.position() > 0 || backup.position() == 0,
+                "Group %s had no data at %s",
+                backup.origin().group(),
+                time);
+        return point;
+    }
+
+    /** Like {@link #at}, but returns an empty log for a group that had no data at that time. */
+    static RestorePoint atOrEmpty(Instant time, Backup backup, @Nullable Backup base) {
         End last = End.of(backup);
         Instant covered = Instant.ofEpochMilli(Math.max(last.timeMs, backup.origin().timeMs()));
         Check.input(
@@ -85,7 +96,7 @@ public final class RestorePoint {
                 backup.directory(),
                 covered,
                 time);
-        if (!isAfter(last, time)) {
+        if (!isAfter(last, time) || last.position == 0) {
             return new RestorePoint(backup, backup, last);
         }
         End[] reached = {start(time, backup, base)};
@@ -100,12 +111,11 @@ public final class RestorePoint {
                     reached[0] = next;
                     return true;
                 });
-        Check.input(
-                reached[0].position > 0,
-                "Group %s had no data at %s",
-                backup.origin().group(),
-                time);
-        return new RestorePoint(backup, base, reached[0]);
+        End end = reached[0];
+        return new RestorePoint(
+                backup,
+                base,
+                end.position > 0 ? end : new End(end.index, 0, end.term, time.toEpochMilli()));
     }
 
     /**
@@ -176,6 +186,11 @@ public final class RestorePoint {
      *     were assigned after it
      */
     public void restoreTo(Path store, boolean replaces, long offsetGap) {
+        restoreTo(store, replaces, offsetGap, 0);
+    }
+
+    /** Restores a store whose final term has at least the given promotion number. */
+    void restoreTo(Path store, boolean replaces, long offsetGap, int promotionMin) {
         Backup.install(
                 store,
                 replaces,
@@ -188,7 +203,7 @@ public final class RestorePoint {
                             directory,
                             out -> {
                                 replay(out);
-                                out.accept(finalFrame(offsetGap));
+                                out.accept(finalFrame(offsetGap, promotionMin));
                             });
                 });
     }
@@ -206,8 +221,9 @@ public final class RestorePoint {
         }
     }
 
-    private LogFrame finalFrame(long offsetGap) {
-        Term term = Term.of(end.term.promotion() + 1, end.term.generation(), 0);
+    private LogFrame finalFrame(long offsetGap, int promotionMin) {
+        Term term =
+                Term.of(Math.max(end.term.promotion() + 1, promotionMin), end.term.generation(), 0);
         return offsetGap == 0
                 ? new LogFrame(end.index + 1, term, FrameKind.NO_OP, ByteBuffer.allocate(0))
                 : new LogFrame(

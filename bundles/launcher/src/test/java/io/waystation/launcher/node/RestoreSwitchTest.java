@@ -1,0 +1,96 @@
+package io.waystation.launcher.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.waystation.launcher.home.Home;
+import io.waystation.spi.store.StagedRestore;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Tests the installation of a staged restore, with a crash after each of its steps. */
+final class RestoreSwitchTest {
+    private static final Map<String, String> BEFORE =
+            Map.ofEntries(
+                    Map.entry("groups/g1/log", "old g1"),
+                    Map.entry("groups/gone/log", "old gone"),
+                    Map.entry("groups/g1.members", "n1"),
+                    Map.entry("groups/g1.restored-1/log", "older g1"),
+                    Map.entry("controller/raft", "old controller"),
+                    Map.entry("cluster.properties", "old id"),
+                    Map.entry("topology", "old topology"),
+                    Map.entry("management/audit", "audit log"),
+                    Map.entry("restore-staged/data/groups/g1/log", "new g1"),
+                    Map.entry("restore-staged/data/groups/g1.members", "n1+n2"),
+                    Map.entry("restore-staged/data/topology", "new topology"),
+                    Map.entry("restore-staged/data/new-node", "clusterId=abc"));
+
+    private static final Map<String, String> AFTER =
+            Map.ofEntries(
+                    Map.entry("groups/g1/log", "new g1"),
+                    Map.entry("groups/g1.members", "n1+n2"),
+                    Map.entry("groups/g1.restored-1/log", "older g1"),
+                    Map.entry("groups/g1.restored-2/log", "old g1"),
+                    Map.entry("groups/gone.restored-1/log", "old gone"),
+                    Map.entry("topology", "new topology"),
+                    Map.entry("new-node", "clusterId=abc"),
+                    Map.entry("management/audit", "audit log"),
+                    Map.entry("replaced-abc/groups/g1.members", "n1"),
+                    Map.entry("replaced-abc/controller/raft", "old controller"),
+                    Map.entry("replaced-abc/cluster.properties", "old id"),
+                    Map.entry("replaced-abc/topology", "old topology"));
+
+    @TempDir Path directory;
+
+    @Test
+    void anUndecidedRestoreChangesNothing() throws IOException {
+        Home home = prepare("undecided");
+        new RestoreSwitch(home).runIfDecided();
+        assertEquals(BEFORE, files(home));
+    }
+
+    @Test
+    void theNextStartCompletesTheSwitchAfterACrashAtAnyStep() throws IOException {
+        for (int completed = 0; ; completed++) {
+            Home home = prepare("crash-" + completed);
+            Files.writeString(new StagedRestore(home.data()).decided(), "abc");
+            List<Restore.FileWork> steps = new RestoreSwitch(home).steps();
+            for (Restore.FileWork step : steps.subList(0, completed)) {
+                step.run();
+            }
+            new RestoreSwitch(home).runIfDecided();
+            assertEquals(new TreeMap<>(AFTER), files(home), "after step " + completed);
+            if (completed == steps.size()) {
+                return;
+            }
+        }
+    }
+
+    private Home prepare(String name) throws IOException {
+        Home home = new Home(directory.resolve(name));
+        for (Map.Entry<String, String> file : BEFORE.entrySet()) {
+            Path path = home.data().resolve(file.getKey());
+            Files.createDirectories(path.getParent());
+            Files.writeString(path, file.getValue());
+        }
+        return home;
+    }
+
+    private static Map<String, String> files(Home home) throws IOException {
+        Map<String, String> files = new TreeMap<>();
+        try (Stream<Path> paths = Files.walk(home.data())) {
+            for (Path path : paths.filter(Files::isRegularFile).toList()) {
+                files.put(home.data().relativize(path).toString(), Files.readString(path));
+            }
+        }
+        return files;
+    }
+}

@@ -1,0 +1,171 @@
+package io.waystation.management.restore;
+
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.backup.repository.BackupRepository;
+import io.waystation.management.backup.repository.BackupTarget;
+import io.waystation.management.backup.repository.ClusterBackup;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.store.BackupArchive;
+import io.waystation.spi.store.BackupOrigin;
+import io.waystation.spi.store.BackupProgress;
+import io.waystation.spi.store.BackupSettings;
+import io.waystation.spi.store.StoredBackup;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** Reads the cluster backups and node backups in a target. Thread-safe; methods block. */
+final class BackupCatalog implements AutoCloseable {
+    private final BackupTarget target;
+    private final BackupArchive archive;
+    private final BackupRepository repository;
+
+    BackupCatalog(BackupTarget target, BackupArchive archive) {
+        this.target = target;
+        this.archive = archive;
+        repository = BackupRepository.open(target);
+    }
+
+    /** Lists the backups. A directory may itself be a node backup, or hold some. */
+    AvailableBackup.Listing list() {
+        List<AvailableBackup> backups = new ArrayList<>();
+        List<String> unreadable = new ArrayList<>();
+        if (!target.inBucket()) {
+            Path root = Path.of(target.location()).normalize();
+            for (Path directory : isNodeBackup(root) ? List.of(root) : subdirectories(root)) {
+                try {
+                    if (isNodeBackup(directory)) {
+                        backups.add(nodeBackup(directory));
+                    }
+                } catch (WaystationException e) {
+                    unreadable.add(String.valueOf(e.getMessage()));
+                }
+            }
+        }
+        BackupRepository.Listing listing = repository.list();
+        listing.backups().forEach(backup -> backups.add(clusterBackup(backup)));
+        unreadable.addAll(listing.unreadable());
+        backups.sort(Comparator.comparingLong(AvailableBackup::startedMs).reversed());
+        return new AvailableBackup.Listing(backups, unreadable);
+    }
+
+    /** Returns whether a directory has the manifest of a group, or subdirectories that do. */
+    private static boolean isNodeBackup(Path directory) {
+        return isGroup(directory)
+                || subdirectories(directory).stream().anyMatch(BackupCatalog::isGroup);
+    }
+
+    private static boolean isGroup(Path directory) {
+        return Files.isRegularFile(directory.resolve("manifest"));
+    }
+
+    private static List<Path> subdirectories(Path directory) {
+        try (Stream<Path> entries = Files.list(directory)) {
+            return entries.filter(path -> Files.isDirectory(path) && Files.isReadable(path))
+                    .sorted()
+                    .toList();
+        } catch (IOException | UncheckedIOException e) {
+            throw new ManagementException(
+                    Reason.INVALID,
+                    "Cannot read the directory %s; check that it is mounted on every node"
+                            .formatted(directory),
+                    e);
+        }
+    }
+
+    private AvailableBackup nodeBackup(Path directory) {
+        List<StoredBackup> groups = archive.in(directory);
+        BackupOrigin first =
+                groups.stream()
+                        .map(StoredBackup::origin)
+                        .min(Comparator.comparingLong(BackupOrigin::timeMs))
+                        .orElseThrow();
+        return new AvailableBackup(
+                directory.toString(),
+                first.node().value(),
+                first.timeMs(),
+                groups.stream()
+                        .map(
+                                each ->
+                                        new AvailableBackup.Copy(
+                                                each.origin().group().value(),
+                                                each.origin().strategy(),
+                                                each.origin().timeMs(),
+                                                each.summary().position(),
+                                                each.summary().bytes()))
+                        .toList(),
+                groups.stream()
+                        .filter(each -> !each.origin().isConfirmed())
+                        .map(
+                                each ->
+                                        "Group %s was backed up without a master, so it may lack messages"
+                                                .formatted(each.origin().group()))
+                        .toList());
+    }
+
+    private static AvailableBackup clusterBackup(ClusterBackup backup) {
+        return new AvailableBackup(
+                backup.id(),
+                backup.clusterId(),
+                backup.startedMs(),
+                backup.groups().stream()
+                        .map(
+                                each ->
+                                        new AvailableBackup.Copy(
+                                                each.group(),
+                                                each.strategy(),
+                                                each.timeMs(),
+                                                each.position(),
+                                                each.bytes()))
+                        .toList(),
+                backup.warnings());
+    }
+
+    /** Returns a backup's settings, which are empty if the first release wrote it. */
+    BackupSettings settings(String id) {
+        try {
+            if (!AvailableBackup.isNodeBackup(id)) {
+                return BackupSettings.decode(
+                        id, repository.controllerState(repository.find(id)), "");
+            }
+            Path file = Path.of(id).resolve(BackupSettings.IN_BACKUP);
+            if (Files.notExists(file)) {
+                return new BackupSettings(Map.of(), Map.of(), "");
+            }
+            if (target.passphrase().isEmpty() && BackupSettings.hasPassphrase(file)) {
+                throw new ManagementException(
+                        Reason.INVALID, "The backup is encrypted; give its passphrase");
+            }
+            return BackupSettings.read(file, target.passphrase());
+        } catch (IOException e) {
+            throw new ManagementException(
+                    Reason.FAILED, "Cannot read the settings in " + id + ": " + e, e);
+        }
+    }
+
+    /**
+     * Returns the local directory of one group's backup.
+     *
+     * @param scratch an absent directory, into which a cluster backup is downloaded
+     */
+    Path fetch(String id, String group, Path scratch, BackupProgress progress) {
+        if (AvailableBackup.isNodeBackup(id)) {
+            return isGroup(Path.of(id)) ? Path.of(id) : Path.of(id).resolve(group);
+        }
+        repository.download(repository.find(id), group, scratch, progress);
+        return scratch;
+    }
+
+    @Override
+    public void close() {
+        repository.close();
+    }
+}

@@ -1,0 +1,87 @@
+package io.waystation.management.restore;
+
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The backups that a restore uses. Immutable.
+ *
+ * @param backup the backup that provides the groups, the settings and the end of each log
+ * @param untilMs the point in time in epoch milliseconds, or 0 for the end of the backup
+ * @param series the backups of the same cluster, newest first
+ */
+record BackupChoice(AvailableBackup backup, long untilMs, List<AvailableBackup> series) {
+    /**
+     * Chooses the backups.
+     *
+     * @param id a backup, or empty for the newest. With a point in time it only selects the series
+     * @throws ManagementException if no backup fits
+     */
+    static BackupChoice of(AvailableBackup.Listing listing, String id, long untilMs) {
+        AvailableBackup named = named(listing, id);
+        List<AvailableBackup> series =
+                listing.backups().stream()
+                        .filter(each -> each.series().equals(named.series()))
+                        .toList();
+        if (untilMs == 0) {
+            return new BackupChoice(named, 0, series);
+        }
+        AvailableBackup later =
+                series.reversed().stream()
+                        .filter(each -> each.coveredMs() >= untilMs)
+                        .findFirst()
+                        .orElseThrow(
+                                () ->
+                                        new ManagementException(
+                                                Reason.INVALID,
+                                                "The newest backup ends at %s. Choose an earlier time, or take a backup first"
+                                                        .formatted(
+                                                                Instant.ofEpochMilli(
+                                                                        series.getFirst()
+                                                                                .coveredMs()))));
+        return new BackupChoice(later, untilMs, series);
+    }
+
+    private static AvailableBackup named(AvailableBackup.Listing listing, String id) {
+        List<AvailableBackup> backups = listing.backups();
+        if (backups.isEmpty()) {
+            throw new ManagementException(
+                    Reason.NOT_FOUND,
+                    listing.unreadable().stream()
+                            .findFirst()
+                            .orElse("The target holds no backup; check its location"));
+        }
+        if (id.isEmpty() && backups.stream().map(AvailableBackup::series).distinct().count() > 1) {
+            throw new ManagementException(
+                    Reason.INVALID, "The target holds backups of several clusters; name a backup");
+        }
+        return backups.stream()
+                .filter(each -> id.isEmpty() || each.id().equals(id))
+                .findFirst()
+                .orElseThrow(() -> ManagementException.notFound("backup", id));
+    }
+
+    /** Returns the newest backup of a group from before the point in time, if there is one. */
+    Optional<AvailableBackup> base(String group) {
+        return series.stream()
+                .filter(
+                        each ->
+                                each.group(group)
+                                        .filter(copy -> copy.timeMs() < untilMs)
+                                        .isPresent())
+                .findFirst();
+    }
+
+    /** Returns the earliest point in time that has a base. */
+    long earliestMs() {
+        return series.getLast().lastCopyMs();
+    }
+
+    long latestMs() {
+        return series.getFirst().coveredMs();
+    }
+}

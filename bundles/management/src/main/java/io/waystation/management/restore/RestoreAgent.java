@@ -1,0 +1,374 @@
+package io.waystation.management.restore;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+
+import io.waystation.controller.KeyValues;
+import io.waystation.management.Change;
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.auth.ActionGuard;
+import io.waystation.management.connect.BrokerGroup;
+import io.waystation.management.connect.Replica;
+import io.waystation.management.restore.RestoreStatus.NodeProgress;
+import io.waystation.management.restore.RestoreStatus.Phase;
+import io.waystation.management.restore.RestoreStatus.Stage;
+import io.waystation.management.rpc.NodeCall;
+import io.waystation.management.rpc.TokenCipher;
+import io.waystation.spi.cluster.ClusterId;
+import io.waystation.spi.store.BackupSettings;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.nio.file.Files;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Takes a restore through its phases on this node. Once the orders are sent, every node drives it,
+ * so it does not depend on the node that received the request. Thread-safe.
+ */
+public final class RestoreAgent implements AutoCloseable {
+    static final String IN_PROGRESS = "Another restore is in progress; wait for it, or cancel it";
+    static final String PAIRED =
+            "This site is paired with another one, which would replace or fence the restored data."
+                    + " Unpair the sites on the Sites page, restore, then pair them again";
+
+    static final NodeCall<Subject, NodeCondition> EXAMINE =
+            new NodeCall<>("restore.examine", Subject.class, NodeCondition.class);
+    private static final NodeCall<TokenCipher.Sealed, Subject> STAGE =
+            new NodeCall<>("restore.stage", TokenCipher.Sealed.class, Subject.class);
+    private static final NodeCall<Subject, NodeProgress> PROGRESS =
+            new NodeCall<>(
+                    "restore.progress", Subject.class, NodeProgress.class, Duration.ofSeconds(5));
+
+    private static final Logger LOG = LoggerFactory.getLogger(RestoreAgent.class);
+    private static final ObjectMapper JSON =
+            new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+    private static final long POLL_MS = 500;
+
+    /** What a call refers to: a directory, or the id of a restore. */
+    record Subject(String name) {}
+
+    private final RestoreParts node;
+    private final Staging staging;
+    private final TokenCipher cipher = new TokenCipher();
+    private final ScheduledExecutorService thread =
+            Executors.newSingleThreadScheduledExecutor(
+                    Thread.ofPlatform().daemon().name("restore").factory());
+
+    /** The restores whose orders this node is sending. */
+    private final Set<String> starting = ConcurrentHashMap.newKeySet();
+
+    private volatile boolean isRestarting;
+
+    /** Starts serving the other nodes, and resumes a restore that a restart has interrupted. */
+    public RestoreAgent(RestoreParts node) {
+        this.node = node;
+        staging = new Staging(node);
+        node.calls()
+                .serve(
+                        EXAMINE,
+                        directory -> NodeCondition.of(node, cipher.publicKey(), directory.name()));
+        node.calls().serve(STAGE, this::stage);
+        node.calls().serve(PROGRESS, restore -> progress(restore.name()));
+        Future<?> unused =
+                thread.scheduleWithFixedDelay(this::poll, 0, POLL_MS, TimeUnit.MILLISECONDS);
+    }
+
+    RestoreParts node() {
+        return node;
+    }
+
+    /** Records a new restore and sends the orders. It fails as a whole if a node refuses one. */
+    void start(RestorePlanner.Plan plan, String who, String from) {
+        String id = ClusterId.generate(new SecureRandom()).value();
+        RestorePreview preview = plan.preview();
+        starting.add(id);
+        try {
+            node.shared()
+                    .change(
+                            shared -> {
+                                RestoreRecord last = RestoreRecord.in(shared);
+                                if (isInProgress(last)) {
+                                    throw new ManagementException(Reason.CONFLICT, IN_PROGRESS);
+                                }
+                                return new RestoreRecord(
+                                                last.number() + 1,
+                                                id,
+                                                Phase.STARTING,
+                                                preview.backup(),
+                                                preview.untilMs(),
+                                                who,
+                                                from,
+                                                node.self(),
+                                                System.currentTimeMillis())
+                                        .toChange(Phase.STARTING, "");
+                            });
+            RestoreRecord restore = RestoreRecord.in(node.shared().current());
+            if (restore.id().equals(id)) {
+                sendOrders(plan, restore);
+            }
+        } finally {
+            starting.remove(id);
+        }
+    }
+
+    /** Returns whether a restore has started, and this node has yet to switch to its data. */
+    boolean isInProgress(RestoreRecord restore) {
+        return restore.phase().isUndecided()
+                || (restore.phase() == Phase.DECIDED && staging.job().isPresent());
+    }
+
+    private void sendOrders(RestorePlanner.Plan plan, RestoreRecord restore) {
+        try {
+            plan.publicKeys()
+                    .forEach(
+                            (name, key) -> {
+                                String order =
+                                        JSON.valueToTree(plan.orders().apply(restore, name))
+                                                .toString();
+                                Subject unused =
+                                        node.calls()
+                                                .call(name, STAGE, TokenCipher.seal(order, key));
+                            });
+        } catch (ManagementException e) {
+            advance(restore, Phase.FAILED, e.getMessage());
+            throw e;
+        }
+        advance(restore, Phase.STAGING, "");
+    }
+
+    private Subject stage(TokenCipher.Sealed sealed) {
+        try {
+            StagingOrder order = JSON.readValue(cipher.open(sealed), StagingOrder.class);
+            staging.start(order);
+            return new Subject(order.restore().id());
+        } catch (JsonProcessingException e) {
+            // Omit the parser's message, which may quote a secret.
+            throw new ManagementException(
+                    Reason.INVALID,
+                    "Node %s cannot read the order; run the same release on all nodes"
+                            .formatted(node.self()));
+        }
+    }
+
+    /**
+     * Cancels the restore in progress.
+     *
+     * @throws ManagementException CONFLICT if there is none, or it is already decided
+     */
+    void cancel() {
+        node.shared()
+                .change(
+                        shared -> {
+                            RestoreRecord restore = RestoreRecord.in(shared);
+                            if (!restore.phase().isUndecided() || isRestoredBy(restore)) {
+                                throw new ManagementException(
+                                        Reason.CONFLICT,
+                                        "No restore is being staged, so there is nothing to"
+                                                + " cancel");
+                            }
+                            return restore.toChange(Phase.CANCELLED, "");
+                        });
+    }
+
+    RestoreStatus status() {
+        KeyValues shared = node.shared().current();
+        RestoreRecord restore = RestoreRecord.in(shared);
+        Phase phase = isRestarting ? Phase.DECIDED : restore.phase();
+        return new RestoreStatus(
+                restore.id(),
+                phase,
+                restore.backup(),
+                restore.untilMs(),
+                restore.who(),
+                restore.startedMs(),
+                RestoreRecord.failureIn(shared),
+                phase == Phase.STAGING ? progressOfAll(restore) : List.of());
+    }
+
+    private NodeProgress progress(String id) {
+        return staging.job()
+                .filter(job -> job.ticket.id().equals(id))
+                .map(
+                        job -> {
+                            Stage stage = job.stage;
+                            return new NodeProgress(
+                                    node.self(),
+                                    stage,
+                                    stage == Stage.READY ? 100 : job.percent,
+                                    job.failure);
+                        })
+                .orElseGet(() -> new NodeProgress(node.self(), Stage.ABSENT, 0, ""));
+    }
+
+    private List<NodeProgress> progressOfAll(RestoreRecord restore) {
+        List<NodeProgress> all = new ArrayList<>();
+        for (String name : node.nodes()) {
+            try {
+                all.add(node.calls().call(name, PROGRESS, new Subject(restore.id())));
+            } catch (ManagementException e) {
+                all.add(new NodeProgress(name, Stage.UNKNOWN, 0, e.getMessage()));
+            }
+        }
+        return all;
+    }
+
+    private void poll() {
+        try {
+            RestoreRecord restore = RestoreRecord.in(node.shared().current());
+            staging.job().ifPresent(job -> follow(job, restore));
+            if (isRestarting) {
+                return;
+            }
+            if (restore.phase() == Phase.RESTARTED) {
+                finish(restore);
+            } else if (restore.phase().isUndecided() && !isRestoredBy(restore)) {
+                drive(restore);
+            }
+        } catch (ManagementException | io.waystation.client.WaystationException e) {
+            LOG.debug("The restore cannot continue yet: {}", e.getMessage());
+        } catch (RuntimeException e) {
+            LOG.error("Failed to continue the restore", e);
+        }
+    }
+
+    /** Returns whether this cluster is the result of a restore, whatever an old record says. */
+    private boolean isRestoredBy(RestoreRecord restore) {
+        return node.transport()
+                .features()
+                .clusterId()
+                .map(ClusterId::value)
+                .equals(Optional.of(restore.id()));
+    }
+
+    /**
+     * Installs or deletes what this node has staged. The cached record may be old, so only facts
+     * that never change are used: a final phase, a later restore, or a peer that has switched.
+     */
+    private void follow(Staging.Job job, RestoreRecord restore) {
+        boolean isSame = restore.id().equals(job.ticket.id());
+        boolean isDecided =
+                (isSame && restore.phase() == Phase.DECIDED)
+                        || node.transport().hasRefusedCluster(new ClusterId(job.ticket.id()));
+        if (isDecided) {
+            if (job.stage == Stage.READY && !isRestarting) {
+                staging.decide(job);
+                isRestarting = true;
+                LOG.info("Restore {} is decided; restarting on the restored data", job.ticket.id());
+                node.restarts().restart(node.self(), restore.who());
+            }
+        } else if (isSame
+                ? !restore.phase().isUndecided()
+                : restore.number() >= job.ticket.number()) {
+            staging.discard(job);
+        }
+    }
+
+    private void drive(RestoreRecord restore) {
+        if (restore.phase() == Phase.STARTING) {
+            if (restore.coordinator().equals(node.self()) && !starting.contains(restore.id())) {
+                advance(restore, Phase.FAILED, restarted(node.self()));
+            }
+            return;
+        }
+        List<NodeProgress> nodes = progressOfAll(restore);
+        Optional<String> failure =
+                nodes.stream().flatMap(each -> failure(each).stream()).findFirst();
+        if (failure.isPresent()) {
+            advance(restore, Phase.FAILED, failure.get());
+        } else if (nodes.stream().allMatch(each -> each.stage() == Stage.READY)) {
+            decide(restore);
+        }
+    }
+
+    private static Optional<String> failure(NodeProgress node) {
+        return switch (node.stage()) {
+            case FAILED ->
+                    Optional.of(
+                            "Node %s could not stage its data: %s"
+                                    .formatted(node.node(), node.detail()));
+            case ABSENT -> Optional.of(restarted(node.node()));
+            case UNKNOWN, COPYING, READY -> Optional.empty();
+        };
+    }
+
+    private static String restarted(String node) {
+        return "Node %s restarted or joined before it had staged its data. Start the restore again"
+                .formatted(node);
+    }
+
+    private void decide(RestoreRecord restore) {
+        if (node.isPaired()) {
+            advance(restore, Phase.FAILED, PAIRED);
+        } else if (staging.job().filter(job -> job.ticket.nodes().equals(node.nodes())).isEmpty()
+                || !node.topology().current().leavingNodes().isEmpty()) {
+            advance(
+                    restore,
+                    Phase.FAILED,
+                    "The nodes of the cluster have changed. Start the restore again");
+        } else {
+            advance(restore, Phase.DECIDED, "");
+        }
+    }
+
+    private void finish(RestoreRecord restore) {
+        if (Files.exists(node.data().resolve(BackupSettings.PENDING))) {
+            return;
+        }
+        List<BrokerGroup> groups = node.groups().read().groups();
+        if (!groups.isEmpty()
+                && groups.stream()
+                        .allMatch(
+                                group ->
+                                        group.replicas().stream()
+                                                .anyMatch(
+                                                        replica ->
+                                                                replica.state()
+                                                                        == Replica.State.MASTER))) {
+            advance(restore, Phase.DONE, "");
+        }
+    }
+
+    /** Moves a restore to the next phase, unless it has left the phase in which it was seen. */
+    private void advance(RestoreRecord seen, Phase next, String failure) {
+        boolean[] isChanged = {false};
+        node.shared()
+                .change(
+                        shared -> {
+                            isChanged[0] = RestoreRecord.in(shared).equals(seen);
+                            return isChanged[0] ? seen.toChange(next, failure) : Map.of();
+                        });
+        if (isChanged[0] && next != Phase.STAGING) {
+            node.guard()
+                    .record(
+                            seen.who(),
+                            seen.from(),
+                            next == Phase.DECIDED ? "RESTORE_DECIDED" : "RESTORE_ENDED",
+                            new Change(seen.backup(), "", seen.id()),
+                            next == Phase.FAILED
+                                    ? Reason.FAILED + ": " + failure
+                                    : ActionGuard.DONE);
+        }
+    }
+
+    @Override
+    public void close() {
+        // No interrupt, because it would close the files of the key-values and the audit log.
+        thread.shutdown();
+        staging.close();
+    }
+}

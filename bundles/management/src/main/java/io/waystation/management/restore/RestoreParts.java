@@ -1,0 +1,68 @@
+package io.waystation.management.restore;
+
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.auth.ActionGuard;
+import io.waystation.management.backup.repository.BackupTarget;
+import io.waystation.management.cluster.RestartCoordinator;
+import io.waystation.management.connect.GroupReader;
+import io.waystation.management.rpc.NodeCalls;
+import io.waystation.management.state.KeyValueCache;
+import io.waystation.spi.NodeId;
+import io.waystation.spi.site.SiteConfiguration;
+import io.waystation.spi.site.SiteConfigurations;
+import io.waystation.spi.topology.ClusterTopology;
+import io.waystation.spi.transport.NodeTransport;
+
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.ServiceReference;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * The services of one node that a restore uses.
+ *
+ * @param data the node's data directory
+ * @param configuredTarget returns the target of the cluster's backup schedule, if it has one
+ */
+public record RestoreParts(
+        BundleContext container,
+        NodeTransport transport,
+        ClusterTopology topology,
+        NodeCalls calls,
+        KeyValueCache shared,
+        GroupReader groups,
+        ActionGuard guard,
+        RestartCoordinator restarts,
+        Supplier<Optional<BackupTarget>> configuredTarget,
+        String clusterName,
+        boolean isStandalone,
+        Path data) {
+    String self() {
+        return transport.self().value();
+    }
+
+    List<String> nodes() {
+        return transport.nodes().stream().map(NodeId::value).sorted().toList();
+    }
+
+    /** Returns whether this site is paired with another, or does not know yet. */
+    boolean isPaired() {
+        SiteConfiguration site = service(SiteConfigurations.class).current();
+        return site.isPaired() || !site.isKnown();
+    }
+
+    <T> T service(Class<T> type) {
+        ServiceReference<T> reference = container.getServiceReference(type);
+        T found = reference == null ? null : container.getService(reference);
+        if (found == null) {
+            throw new ManagementException(
+                    Reason.FAILED,
+                    "Node %s is still starting; retry in a minute".formatted(self()));
+        }
+        return found;
+    }
+}

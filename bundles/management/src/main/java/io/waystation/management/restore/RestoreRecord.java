@@ -1,0 +1,72 @@
+package io.waystation.management.restore;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+
+import io.waystation.controller.KeyValues;
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+
+import java.util.Map;
+
+/**
+ * The state of the latest restore in the shared key-values. Its phase changes only by
+ * compare-and-set, so all nodes agree on whether the restore is final. Immutable.
+ *
+ * @param number counts the restores; a higher one proves that this one has ended
+ * @param id the id of the restore, and of the cluster that it creates
+ * @param coordinator the node that sends the orders
+ */
+record RestoreRecord(
+        long number,
+        String id,
+        RestoreStatus.Phase phase,
+        String backup,
+        long untilMs,
+        String who,
+        String from,
+        String coordinator,
+        long startedMs) {
+    private static final String KEY = "restore";
+    private static final String FAILURE_KEY = "restore.failure";
+    private static final int BACKUP_CHARS_MAX = 200;
+    private static final RestoreRecord NONE =
+            new RestoreRecord(0, "", RestoreStatus.Phase.NONE, "", 0, "", "", "", 0);
+    private static final ObjectMapper JSON =
+            new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+
+    RestoreRecord {
+        backup = abbreviate(backup, BACKUP_CHARS_MAX);
+    }
+
+    static RestoreRecord in(KeyValues shared) {
+        String text = shared.values().get(KEY);
+        try {
+            return text == null ? NONE : JSON.readValue(text, RestoreRecord.class);
+        } catch (JsonProcessingException e) {
+            throw new ManagementException(
+                    Reason.FAILED, "The state of the last restore is unreadable", e);
+        }
+    }
+
+    static String failureIn(KeyValues shared) {
+        return shared.values().getOrDefault(FAILURE_KEY, "");
+    }
+
+    /** Returns the key-value changes that store this record with a phase. */
+    Map<String, String> toChange(RestoreStatus.Phase next, String failure) {
+        RestoreRecord changed =
+                new RestoreRecord(
+                        number, id, next, backup, untilMs, who, from, coordinator, startedMs);
+        return Map.of(
+                KEY,
+                JSON.valueToTree(changed).toString(),
+                FAILURE_KEY,
+                abbreviate(failure, KeyValues.VALUE_CHARS_MAX));
+    }
+
+    private static String abbreviate(String text, int charsMax) {
+        return text.length() <= charsMax ? text : text.substring(0, charsMax - 1) + "…";
+    }
+}

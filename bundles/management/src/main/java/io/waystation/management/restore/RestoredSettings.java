@@ -1,0 +1,245 @@
+package io.waystation.management.restore;
+
+import io.waystation.controller.Configuration;
+import io.waystation.controller.options.ConfigurationCatalogue;
+import io.waystation.management.acl.NodeAccess;
+import io.waystation.management.transfer.ClusterState;
+import io.waystation.management.transfer.GroupDefaults;
+import io.waystation.management.transfer.NodeFiles;
+import io.waystation.management.transfer.SettingsBackup;
+import io.waystation.spi.GroupName;
+import io.waystation.spi.NodeId;
+import io.waystation.spi.store.BackupSettings;
+import io.waystation.spi.tls.TlsAdmin;
+import io.waystation.spi.tls.TlsPolicy;
+import io.waystation.spi.topology.NodeInfo;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Decides which of a backup's accounts, certificates and options a restore applies, and describes
+ * the result for the preview. Not thread-safe.
+ */
+final class RestoredSettings {
+    private static final String ACCOUNT = "account.";
+    private static final String SCHEDULE = "backups.schedule.";
+
+    private final BackupSettings saved;
+    private final ClusterState former;
+    private final boolean keepsAccounts;
+    private final List<String> notes;
+
+    /**
+     * Creates the rules.
+     *
+     * @param keepsAccounts whether the current accounts, client users and certificates stay
+     * @param notes receives the sentences for the preview
+     */
+    RestoredSettings(
+            BackupSettings saved, ClusterState former, boolean keepsAccounts, List<String> notes) {
+        this.saved = saved;
+        this.former = former;
+        this.keepsAccounts = keepsAccounts || saved.values().isEmpty();
+        this.notes = notes;
+    }
+
+    /** Returns the key-values to import, given the current ones. */
+    Map<String, String> values(Map<String, String> current) {
+        Map<String, String> values = new TreeMap<>(keepsAccounts ? current : saved.values());
+        List<String> accounts =
+                values.keySet().stream()
+                        .filter(key -> key.startsWith(ACCOUNT))
+                        .map(key -> key.substring(ACCOUNT.length()))
+                        .toList();
+        if (keepsAccounts) {
+            notes.add("The current accounts, API tokens, client users and console settings stay");
+        } else if (accounts.isEmpty()) {
+            values.putAll(select(current, ACCOUNT));
+            values.putAll(select(current, "token."));
+            notes.add(
+                    "The backup has no accounts, so the current ones stay. Its client users and"
+                            + " console settings apply");
+        } else {
+            notes.add(
+                    "The backup's accounts (%s), API tokens, client users and console settings replace the current ones. Sign in with a password from that time"
+                            .formatted(String.join(", ", accounts)));
+        }
+        if (NodeAccess.isOn(values)) {
+            notes.add("Access control is on afterwards");
+        } else if (NodeAccess.isOn(current)) {
+            notes.add(
+                    "Access control is on now, but off in the backup: afterwards any client can"
+                            + " connect. To prevent that, keep the current accounts");
+        }
+        // The history describes backups of the replaced data. Without it, the next is due at once.
+values.put(SettingsBackup.REMOVED + "backups.state.", "");
+if (select(current, SCHEDULE).isEmpty() && !select(saved.values(), SCHEDULE).isEmpty()) {
+            select(saved.values(), SCHEDULE)
+                    .forEach((key, value) -> values.put(SettingsBackup.INSTALLED + key, value));
+            notes.add("The backup's schedule and target apply afterwards");
+        }
+        if (!select(saved.values(), "site-configuration.").isEmpty()) {
+            notes.add(
+                    "A link to another site is not restored: every group accepts messages here. If"
+                            + " that site still runs, stop its clients or pair the sites again");
+        }
+        return values;
+    }
+
+    private static Map<String, String> select(Map<String, String> values, String prefix) {
+        Map<String, String> selected = new TreeMap<>(values);
+        selected.keySet().removeIf(key -> !key.startsWith(prefix));
+        return selected;
+    }
+
+    /** Returns the TLS state to install, or an empty string to keep the current one. */
+    String tls(TlsAdmin current) {
+        Optional<TlsPolicy> mode =
+                keepsAccounts ? Optional.empty() : current.modeAfterRestore(former.tls());
+        notes.add(
+                mode.map(
+                                each ->
+                                        "The backup's CA replaces the current one, with TLS mode %s. Clients that trusted it keep working"
+                                                .formatted(each.label()))
+                        .orElseGet(
+                                () ->
+                                        "The current CA and TLS mode (%s) stay"
+                                                .formatted(current.status().mode())));
+        return mode.isPresent() ? former.tls() : "";
+    }
+
+    /** Returns the {@link NodeFiles} that a node installs. */
+    Map<String, String> files(NodeInfo node) {
+        Map<String, String> files = new TreeMap<>();
+        // A certificate is valid only for the host that it was issued to.
+        former.node(node.id().value())
+                .filter(member -> !keepsAccounts && member.host().equals(node.endpoints().host()))
+                .ifPresent(
+                        member ->
+                                files.putAll(
+                                        select(member.files(), NodeFiles.CONSOLE_CERTIFICATE)));
+        if (!files.isEmpty()) {
+            notes.add(
+                    "Node %s uses the backup's self-signed console certificate"
+                            .formatted(node.id()));
+        }
+        former.nodes().stream()
+                .map(member -> select(member.files(), NodeFiles.NAME_SERVER_VALUES))
+                .filter(values -> !values.isEmpty())
+                .findFirst()
+                .ifPresent(files::putAll);
+        return files;
+    }
+
+    /** Returns the members of a group in the backup; empty if they are unknown. */
+    List<String> members(String group) {
+        return former.group(group)
+                .map(ClusterState.Group::members)
+                .orElseGet(
+                        () ->
+                                Configuration.nodes(
+                                                saved.configuration(),
+                                                Configuration.key(
+                                                        new GroupName(group),
+                                                        Configuration.MEMBERS))
+                                        .stream()
+                                        .map(NodeId::value)
+                                        .toList());
+    }
+
+    /** Returns the groups that the cluster had when it was backed up, as far as they are known. */
+    Set<String> groups() {
+        Set<String> groups = new TreeSet<>();
+        select(saved.configuration(), "group.")
+                .keySet()
+                .forEach(key -> groups.add(key.split("\\.", 3)[1]));
+        return groups;
+    }
+
+    /** Returns the entries of the configuration document that belong to no group. */
+    Map<String, String> zones() {
+        return select(saved.configuration(), "zone.");
+    }
+
+    /**
+     * Returns a group's entries of the configuration document. They include the options that came
+     * from the former nodes' settings, if the settings of the new members differ.
+     *
+     * @param defaults the group defaults of each new member
+     * @param zones the number of zones that the new members are in
+     */
+    Map<String, String> options(
+            RestorePreview.Group group, List<Map<String, String>> defaults, long zones) {
+        GroupName name = new GroupName(group.name());
+        Map<String, String> options =
+                new Configuration(saved.configuration(), List.of()).groupOptions(name);
+        options.remove(Configuration.MEMBERS);
+        options.computeIfPresent("strategy", (_, _) -> group.strategy());
+        formerDefaults(group.name())
+                .forEach(
+                        (option, value) -> {
+                            if (!defaults.stream().allMatch(each -> value.equals(each.get(option)))
+                                    && isValid(option, value)) {
+                                options.putIfAbsent(option, value);
+                            }
+                        });
+        String minInSync =
+                options.getOrDefault(
+                        "minInSync", defaults.getFirst().getOrDefault("minInSync", "1"));
+        limit(group.name(), options, "minInSync", minInSync, group.members().size());
+        limit(group.name(), options, "minZones", options.getOrDefault("minZones", "1"), zones);
+        Map<String, String> entries = new TreeMap<>();
+        options.forEach((option, value) -> entries.put(Configuration.key(name, option), value));
+        return entries;
+    }
+
+    private void limit(
+            String group, Map<String, String> options, String option, String value, long possible) {
+        if (Long.parseLong(value) > possible) {
+            options.put(option, Long.toString(possible));
+            notes.add(
+                    "Group %s gets %s=%s instead of %s, because it has too few replicas or zones"
+                            .formatted(group, option, possible, value));
+        }
+    }
+
+    private static boolean isValid(String option, String value) {
+        return ConfigurationCatalogue.GROUP_OPTIONS.stream()
+                .anyMatch(each -> each.key().equals(option) && each.isNormalized(value));
+    }
+
+    private Map<String, String> formerDefaults(String group) {
+        return members(group).stream()
+                .flatMap(node -> former.node(node).stream())
+                .map(ClusterState.Member::groupDefaults)
+                .filter(each -> !each.isEmpty())
+                .findFirst()
+                .orElseGet(
+                        () ->
+                                saved.nodeSettings().isEmpty()
+                                        ? Map.of()
+                                        : GroupDefaults.ofFile(saved.nodeSettings()));
+    }
+
+    /** Notes where a standalone node's retention differs, because it has no group options. */
+    void compareRetention(String group, Map<String, String> defaults) {
+        Map<String, String> options = new TreeMap<>(formerDefaults(group));
+        options.putAll(
+                new Configuration(saved.configuration(), List.of())
+                        .groupOptions(new GroupName(group)));
+        select(options, "retention")
+                .forEach(
+                        (option, value) -> {
+                            if (!value.equals(defaults.get(option))) {
+                                notes.add(
+                                        "This node's settings give %s=%s, but the backup had %s"
+                                                .formatted(option, defaults.get(option), value));
+                            }
+                        });
+    }
+}

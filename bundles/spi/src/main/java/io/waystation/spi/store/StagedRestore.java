@@ -1,0 +1,35 @@
+package io.waystation.spi.store;
+
+import java.nio.file.Path;
+
+/**
+ * The files of a restore that a running node prepares, and that its launcher installs at the next
+ * start. Immutable.
+ *
+ * @param data the node's data directory
+ */
+public record StagedRestore(Path data) {
+    /** The name of the marker file that shows that no node has run on a data directory yet. */
+    public static final String NEW_NODE = "new-node";
+
+    /** The start of a {@link #NEW_NODE} file that assigns the id of the restored cluster. */
+    public static final String ASSIGNED_ID = "clusterId=";
+
+    /** The name of the file in a restored store that makes it drop its link to another site. */
+    public static final String UNLINK = "restore-unlink";
+
+    /** Returns the directory that holds all of these files. */
+    public Path directory() {
+        return data.resolve("restore-staged");
+    }
+
+    /** Returns the directory whose entries replace those of the data directory. */
+    public Path content() {
+        return directory().resolve("data");
+    }
+
+    /** Returns the file that exists once the restore is final. It holds the restore's id. */
+    public Path decided() {
+        return directory().resolve("decided");
+    }
+}

@@ -1,0 +1,254 @@
+package io.waystation.simulation.restore;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+import io.waystation.simulation.embedded.NodeApi;
+import io.waystation.simulation.restore.TestCluster.Shape;
+import io.waystation.spi.site.SiteConfigurations;
+import io.waystation.spi.site.SiteGroups;
+import io.waystation.spi.site.SiteKeys;
+import io.waystation.spi.tls.CertificateIssuer;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/** Tests what a restore brings back, and what it keeps. */
+@Tag("full")
+@Tag("recovery")
+final class ClusterRestoreTest {
+    @TempDir private Path directory;
+
+    @ParameterizedTest
+    @ValueSource(strings = {"single", "sync", "async", "raft"})
+    void goesBackTwiceWithoutReusingAnOffsetOrDeletingAStore(String strategy) throws Exception {
+        boolean isStandalone = strategy.equals("single");
+        try (TestCluster cluster =
+                new TestCluster(
+                        directory,
+                        isStandalone ? Shape.STANDALONE : Shape.LISTED,
+                        isStandalone ? 1 : 3,
+                        Map.of("broker.strategy", strategy))) {
+            cluster.send("kept");
+            cluster.assertMessages("kept");
+            Map<String, Object> request = cluster.backUpNode(directory.resolve("backup"));
+            long last = cluster.send("undone");
+
+            for (int round = 1; round <= 2; round++) {
+                JsonNode plan = cluster.startRestore(request);
+                assertEquals(strategy, plan.at("/groups/0/strategy").asText());
+                cluster.completeRestore();
+
+                long next = cluster.send("new");
+                assertTrue(next > last + (1L << 43), next + " after " + last);
+                last = next;
+                cluster.assertMessages("kept", "new");
+                assertEquals(
+                        strategy,
+                        cluster.admin().get("/broker-groups/g1").path("strategy").asText());
+                assertEquals(
+                        Collections.nCopies(round * cluster.nodes.size(), "restored"),
+                        cluster.admin().get("/quarantine").findValuesAsText("cause"));
+            }
+        }
+    }
+
+    @Test
+    void aDestroyedClusterIsRestoredOnOtherNodesWithItsGroupsOptionsAndCa() throws Exception {
+        Map<String, String> target =
+                Map.of(
+                        "location",
+                        Files.createDirectory(directory.resolve("target")).toString(),
+                        "passphrase",
+                        "only for this test");
+        String authority;
+        try (TestCluster lost =
+                new TestCluster(
+                        directory,
+                        Shape.LISTED,
+                        3,
+                        Map.of("broker.retention.hours", "720", "tls.mode", "permissive"))) {
+            NodeApi admin = lost.admin();
+            admin.post(
+                    "/broker-groups/later/create",
+                    Map.of("strategy", "raft", "members", lost.names()));
+            admin.post(
+                    "/users",
+                    Map.of("name", "ann", "role", "VIEWER", "password", "password-of-ann"));
+            Files.writeString(
+                    lost.nodes.get(2).data().resolve("nameserver-kv"),
+                    "waystation-kv 1\nspace key value\n");
+            lost.send("kept");
+            authority = admin.get("/tls").at("/authorities/0/fingerprint").asText();
+            admin.put("/cluster-backups/schedule", target);
+            lost.awaitClusterBackups(1);
+        }
+
+        try (TestCluster fresh = new TestCluster(directory, Shape.JOINED, 4, Map.of())) {
+            Map<String, Object> locked =
+                    Map.of("target", Map.of("location", target.get("location")));
+            assertRefused("another passphrase", () -> fresh.preview(locked));
+            assertRefused(
+                    "to confirm it",
+                    () -> fresh.admin().post("/restore", Map.of("target", target)));
+            assertRefused(
+                    "ADMINISTRATOR",
+                    () ->
+                            fresh.nodes
+                                    .getFirst()
+                                    .api()
+                                    .post("/restore", Map.of("target", target, "preview", true)));
+
+            JsonNode plan = fresh.startRestore(Map.of("target", target));
+            assertFalse(plan.toString().contains("only for this test"));
+            fresh.completeRestore();
+
+            fresh.send("new");
+            fresh.assertMessages("kept", "new");
+            NodeApi admin = fresh.admin();
+            JsonNode topology = admin.get("/topology").path("groups");
+            assertEquals(List.of("g1", "later"), topology.findValuesAsText("name"));
+            assertEquals(plan.path("groups").findValues("members"), topology.findValues("members"));
+            assertEquals(3, plan.at("/groups/1/members").size());
+            assertEquals(
+                    List.of("sync", "raft"),
+                    admin.get("/broker-groups").findValuesAsText("strategy"));
+            assertEquals(3, admin.get("/voters").size());
+            JsonNode configuration = admin.get("/configuration");
+            assertEquals(
+                    "720",
+                    configuration.findPath("group.g1.retentionHours").asText(),
+                    configuration.toString());
+            assertEquals("2", configuration.findPath("group.g1.minInSync").asText());
+            assertEquals(List.of("admin", "ann"), admin.get("/users").findValuesAsText("name"));
+            assertEquals("permissive", admin.get("/tls").path("mode").asText());
+            assertEquals(authority, admin.get("/tls").at("/authorities/0/fingerprint").asText());
+            assertEquals(
+                    target.get("location"),
+                    admin.get("/cluster-backups").at("/schedule/location").asText());
+            assertTrue(
+                    Files.readString(fresh.nodes.get(3).data().resolve("nameserver-kv"))
+                            .contains("space key value"));
+        }
+    }
+
+    @Test
+    void aPointInTimeIsReplayedFromTheBackupsAroundIt() throws Exception {
+        try (TestCluster cluster = new TestCluster(directory, Shape.LISTED, 3, Map.of())) {
+            NodeApi admin = cluster.admin();
+            cluster.send("in the base");
+            admin.put(
+                    "/cluster-backups/schedule",
+                    Map.of(
+                            "location",
+                            Files.createDirectory(directory.resolve("target")).toString()));
+            cluster.awaitClusterBackups(1);
+            cluster.send("replayed");
+            long untilMs = System.currentTimeMillis();
+            Map<String, Object> request = Map.of("untilMs", untilMs);
+            assertRefused("take a backup first", () -> cluster.preview(request));
+
+            admin.post("/broker-groups/later/create", Map.of());
+            long offset = cluster.send("mistake");
+            admin.post("/cluster-backups", Map.of());
+            cluster.awaitClusterBackups(2);
+
+            JsonNode plan = cluster.startRestore(request);
+            assertEquals(
+                    admin.post("/restore/backups", Map.of()).path("backups").findValuesAsText("id"),
+                    List.of(plan.path("backup").asText(), plan.at("/groups/0/base").asText()));
+            cluster.completeRestore();
+            assertTrue(cluster.send("new") > offset + 1);
+            cluster.assertMessages("in the base", "replayed", "new");
+        }
+    }
+
+    @Test
+    void aRaftGroupIsRestoredOnOneNodeUnderSync() throws Exception {
+        Map<String, Object> request;
+        try (TestCluster lost =
+                new TestCluster(directory, Shape.LISTED, 3, Map.of("broker.strategy", "raft"))) {
+            lost.send("kept");
+            request = lost.backUpNode(directory.resolve("backup"));
+        }
+        try (TestCluster fresh = new TestCluster(directory, Shape.JOINED, 1, Map.of())) {
+            String notes = fresh.startRestore(request).path("notes").toString();
+            assertTrue(
+                    notes.contains("from strategy raft to sync")
+                            && notes.contains("minInSync=1 instead of 2"),
+                    notes);
+            fresh.completeRestore();
+            fresh.send("new");
+            fresh.assertMessages("kept", "new");
+        }
+    }
+
+    @Test
+    void aMirrorsBackupAcceptsMessagesOnceBothSitesAreGone() throws Exception {
+        Map<String, Object> request;
+        try (TestCluster a = new TestCluster(directory, Shape.STANDALONE, 1, Map.of());
+                TestCluster b = new TestCluster(directory, Shape.STANDALONE, 1, Map.of())) {
+            a.send("before the link");
+            SiteKeys keys =
+                    SiteKeys.of(new CertificateIssuer(directory).selfSigned("link", List.of(), 1));
+            String nodes = "a@" + a.linkAddress() + ",b@" + b.linkAddress();
+            for (TestCluster site : List.of(b, a)) {
+                SiteConfigurations sites = site.nodes.getFirst().sites();
+                sites.replace(
+                        sites.refresh()
+                                .withKeys(keys)
+                                .with(
+                                        Map.of(
+                                                "site",
+                                                site == a ? "a" : "b",
+                                                "primary",
+                                                "a",
+                                                "nodes",
+                                                nodes,
+                                                "mode",
+                                                "sync")));
+            }
+            SiteGroups mirror = b.nodes.getFirst().service(SiteGroups.class).orElseThrow();
+            b.await(
+                    "a synchronous link",
+                    () ->
+                            mirror.list()
+                                    .getFirst()
+                                    .status()
+                                    .filter(status -> status.isSynchronous())
+                                    .isPresent());
+            a.send("mirrored");
+            request = b.backUpNode(directory.resolve("backup"));
+            assertRefused("Unpair the sites", () -> b.startRestore(request));
+        }
+        try (TestCluster fresh = new TestCluster(directory, Shape.LISTED, 3, Map.of())) {
+            String notes = fresh.startRestore(request).path("notes").toString();
+            assertTrue(notes.contains("A link to another site is not restored"), notes);
+            fresh.completeRestore();
+            fresh.send("new");
+            fresh.assertMessages("before the link", "mirrored", "new");
+        }
+    }
+
+    static void assertRefused(String reason, Executable request) {
+        String message = assertThrows(NodeApi.Refused.class, request).getMessage();
+        assertTrue(
+                message.toLowerCase(Locale.ROOT).contains(reason.toLowerCase(Locale.ROOT)),
+                message);
+    }
+}
