@@ -10,6 +10,7 @@ import io.waystation.webapp.ui.cluster.UpgradeView;
 import io.waystation.webapp.ui.cluster.ZonesView;
 import io.waystation.webapp.ui.data.BackupsView;
 import io.waystation.webapp.ui.data.QuarantineView;
+import io.waystation.webapp.ui.data.RestoreView;
 import io.waystation.webapp.ui.jms.JmsView;
 import io.waystation.webapp.ui.messaging.GroupView;
 import io.waystation.webapp.ui.messaging.GroupsView;
@@ -55,6 +56,7 @@ final class Views {
         LogView.class,
         ConfigurationView.class,
         BackupsView.class,
+        RestoreView.class,
         QuarantineView.class,
         TopicsView.class,
         GroupsView.class,

@@ -394,16 +394,15 @@ final class MessagingConsoleTest {
             client.producer("console-test").send(Outgoing.of(TOPIC, "after the backup"));
         }
         browser.click("#restore-backup");
-        browser.type("#backup-folder", backup.toString());
-        browser.click("#submit");
+        browser.type("#target-location", backup.toString());
+        browser.click("#list-backups");
+        browser.click("#preview-restore");
         browser.seeText("#preview", "with all messages that came after the backup");
-        browser.picture("restore");
         browser.click("#submit");
-        browser.seeNotification("Type " + node.brokerGroup() + " to confirm it");
-        browser.type("#confirmation", node.brokerGroup());
+        browser.seeNotification("Type DefaultCluster to confirm it");
+        browser.type("#confirmation", "DefaultCluster");
         browser.click("#submit");
-        browser.seeText("#backups", "restore");
-        browser.seeText("#backups", "done");
+        browser.seeText("#restore-state", "The cluster is restored");
         assertEquals(before, node.bodies(TOPIC));
     }
 

@@ -19,7 +19,7 @@ public final class RestartScreen {
      */
     private static final String WAIT_SCRIPT =
             """
-            history.replaceState(null, '', $1);
+            if ($1) history.replaceState(null, '', $1);
             const look = async () => {
               try {
                 const beat = await fetch('/?v-r=heartbeat&v-uiId=' + $0, {method: 'POST'});
@@ -36,6 +36,17 @@ public final class RestartScreen {
             """;
 
     private RestartScreen() {}
+
+    /** Lets the user stay signed in across a restart that begins within 15 minutes. */
+    public static void keepSignedIn() {
+        CurrentUser.setResumeCookie();
+    }
+
+    /** Reloads the current page once this node has restarted, without blocking it until then. */
+    public static void reloadAfterRestart() {
+        UI ui = UI.getCurrent();
+        var unused = ui.getPage().executeJs(WAIT_SCRIPT, ui.getUIId(), "");
+    }
 
     /**
      * Shows the dialog, and restarts this node once the browser has started polling.

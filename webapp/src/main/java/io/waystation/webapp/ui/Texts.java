@@ -36,6 +36,7 @@ public final class Texts implements I18NProvider {
                     "plugins",
                     "quarantine",
                     "resilience",
+                    "restore",
                     "topology",
                     "security",
                     "settings",

@@ -32,6 +32,7 @@ public record RestoreParts(
         BundleContext container,
         NodeTransport transport,
         ClusterTopology topology,
+        SiteConfigurations sites,
         NodeCalls calls,
         KeyValueCache shared,
         GroupReader groups,
@@ -51,7 +52,7 @@ public record RestoreParts(
 
     /** Returns whether this site is paired with another, or does not know yet. */
     boolean isPaired() {
-        SiteConfiguration site = service(SiteConfigurations.class).current();
+        SiteConfiguration site = sites.current();
         return site.isPaired() || !site.isKnown();
     }
 

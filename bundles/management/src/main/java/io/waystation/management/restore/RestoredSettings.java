@@ -77,13 +77,13 @@ final class RestoredSettings {
                             + " connect. To prevent that, keep the current accounts");
         }
         // The history describes backups of the replaced data. Without it, the next is due at once.
-values.put(SettingsBackup.REMOVED + "backups.state.", "");
-if (select(current, SCHEDULE).isEmpty() && !select(saved.values(), SCHEDULE).isEmpty()) {
+        values.put(SettingsBackup.REMOVED + "backups.state.", "");
+        if (select(current, SCHEDULE).isEmpty() && !select(saved.values(), SCHEDULE).isEmpty()) {
             select(saved.values(), SCHEDULE)
                     .forEach((key, value) -> values.put(SettingsBackup.INSTALLED + key, value));
             notes.add("The backup's schedule and target apply afterwards");
         }
-        if (!select(saved.values(), "site-configuration.").isEmpty()) {
+        if (!former.site().isEmpty()) {
             notes.add(
                     "A link to another site is not restored: every group accepts messages here. If"
                             + " that site still runs, stop its clients or pair the sites again");

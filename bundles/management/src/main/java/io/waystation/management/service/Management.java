@@ -47,6 +47,7 @@ import io.waystation.management.transfer.StateCapture;
 import io.waystation.spi.alarm.NodeAlarmSource;
 import io.waystation.spi.cluster.ClusterUpgrade;
 import io.waystation.spi.console.ConsolePanel;
+import io.waystation.spi.site.SiteConfigurations;
 import io.waystation.spi.store.BackupSettings;
 import io.waystation.spi.store.RestoredGroup;
 import io.waystation.spi.topology.ClusterTopology;
@@ -140,6 +141,7 @@ public final class Management {
             @Reference PluginExtensions extensions,
             @Reference NodeAccess access,
             @Reference ClusterTopology topology,
+            @Reference SiteConfigurations sites,
             @Reference NodeNetworks networks,
             @Reference NodeAlarms nodeAlarms) {
         this.settings = settings;
@@ -179,6 +181,7 @@ public final class Management {
                         new StateCapture(
                                         transport,
                                         topology,
+                                        sites,
                                         nodeCalls,
                                         new LocalSettings(context),
                                         data)
@@ -219,12 +222,13 @@ public final class Management {
                                 context,
                                 transport,
                                 topology,
+                                sites,
                                 nodeCalls,
                                 shared.keyValues(),
                                 new GroupReader(cluster, controller),
                                 guard,
                                 restarts,
-                                Optional::empty,
+                                clusterBackups::configuredTarget,
                                 settings.cluster_name(),
                                 settings.cluster_nodes().length == 0,
                                 data));

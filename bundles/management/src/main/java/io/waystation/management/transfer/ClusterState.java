@@ -25,6 +25,7 @@ import java.util.Optional;
  * @param groups the broker groups; empty if the node was standalone or knew no topology
  * @param jmsHome the group that stores JMS data; empty if none was recorded
  * @param tls the result of {@link TlsAdmin#exportState}
+ * @param site the settings of the disaster-recovery link; empty if the site was not paired
  */
 public record ClusterState(
         int version,
@@ -34,12 +35,14 @@ public record ClusterState(
         List<String> deletedGroups,
         String jmsHome,
         List<String> voters,
-        String tls) {
+        String tls,
+        Map<String, String> site) {
     static final int VERSION = 1;
 
     /** The state in a backup that an earlier release wrote. */
     public static final ClusterState NONE =
-            new ClusterState(VERSION, "", List.of(), List.of(), List.of(), "", List.of(), "");
+            new ClusterState(
+                    VERSION, "", List.of(), List.of(), List.of(), "", List.of(), "", Map.of());
 
     private static final ObjectMapper JSON =
             new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);

@@ -52,8 +52,8 @@ public final class SettingsBackup {
     /** The prefix of a restored value that is imported although it belongs to no section. */
     public static final String INSTALLED = "install.";
 
-/** The prefix of a restored key whose remainder is a prefix of the key-values to delete. */
-public static final String REMOVED = "remove.";
+    /** The prefix of a restored key whose remainder is a prefix of the key-values to delete. */
+    public static final String REMOVED = "remove.";
 
     private final KeyValueCache store;
     private final Optional<Controller> controller;
@@ -320,10 +320,15 @@ public static final String REMOVED = "remove.";
                 .forEach(
                         (key, value) -> {
                             if (key.startsWith(INSTALLED)) {
-                                changes.put(key.substring(INSTALLED.length()), value); }
-else if (key.startsWith(REMOVED)) {
-shared.values().keySet().stream().filter(each -> each.startsWith(key.substring(REMOVED.length()))).forEach(each -> changes.put(each, ""));
-}
+                                changes.put(key.substring(INSTALLED.length()), value);
+                            } else if (key.startsWith(REMOVED)) {
+                                shared.values().keySet().stream()
+                                        .filter(
+                                                each ->
+                                                        each.startsWith(
+                                                                key.substring(REMOVED.length())))
+                                        .forEach(each -> changes.put(each, ""));
+                            }
                         });
         return changes;
     }

@@ -14,6 +14,8 @@ import io.waystation.management.state.LocalSettings;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.cluster.ClusterId;
+import io.waystation.spi.site.SiteConfiguration;
+import io.waystation.spi.site.SiteConfigurations;
 import io.waystation.spi.topology.ClusterTopology;
 import io.waystation.spi.topology.NodeInfo;
 import io.waystation.spi.topology.Topology;
@@ -50,6 +52,7 @@ public final class StateCapture {
 
     private final NodeTransport transport;
     private final ClusterTopology topology;
+    private final SiteConfigurations sites;
     private final NodeCalls calls;
     private final LocalSettings settings;
     private final Path data;
@@ -58,11 +61,13 @@ public final class StateCapture {
     public StateCapture(
             NodeTransport transport,
             ClusterTopology topology,
+            SiteConfigurations sites,
             NodeCalls calls,
             LocalSettings settings,
             Path data) {
         this.transport = transport;
         this.topology = topology;
+        this.sites = sites;
         this.calls = calls;
         this.settings = settings;
         this.data = data;
@@ -99,7 +104,11 @@ public final class StateCapture {
                 known.deletedGroups().stream().map(GroupName::value).toList(),
                 Objects.toString(known.jmsHome(), ""),
                 controller.map(state -> names(state.voters().nodes())).orElse(List.of()),
-                transport.tls().admin().exportState());
+                transport.tls().admin().exportState(),
+                Optional.of(sites.current())
+                        .filter(SiteConfiguration::isPaired)
+                        .map(SiteConfiguration::settings)
+                        .orElse(Map.of()));
     }
 
     private static List<String> names(Collection<NodeId> nodes) {

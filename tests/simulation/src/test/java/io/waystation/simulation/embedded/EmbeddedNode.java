@@ -76,6 +76,7 @@ public final class EmbeddedNode {
     private @Nullable ComponentRuntime runtime;
     private volatile @Nullable NodeApi api;
     private volatile boolean isRestartRequested;
+    private int restoreHolds;
     private volatile CountDownLatch restoreHold = new CountDownLatch(0);
 
     /**
@@ -238,14 +239,6 @@ public final class EmbeddedNode {
         if (type == NodeTransport.class) {
             return partitions.decorate((NodeTransport) service);
         }
-        if (type == BackupRestores.class) {
-            return ComponentRuntime.proxy(
-                    type,
-                    (_, method, arguments) -> {
-                        restoreHold.await();
-                        return ComponentRuntime.forward(method, service, arguments);
-                    });
-        }
         if (type == MastershipProvider.class) {
             return skipHandOverOnCrash(MastershipProvider.class, service);
         }
@@ -325,7 +318,20 @@ public final class EmbeddedNode {
 
     /** Blocks the staging of restored stores until {@link #resumeRestores} or the next stop. */
     public void holdRestores() {
-        restoreHold = new CountDownLatch(1);
+        CountDownLatch hold = new CountDownLatch(1);
+        restoreHold = hold;
+        BackupRestores real = service(BackupRestores.class).orElseThrow();
+        registerService(
+                BackupRestores.class,
+                (request, store, progress) -> {
+                    try {
+                        hold.await();
+                    } catch (InterruptedException e) {
+                        throw new AssertionError(e);
+                    }
+                    return real.restore(request, store, progress);
+                },
+                Map.of("service.ranking", ++restoreHolds));
     }
 
     public void resumeRestores() {

@@ -236,12 +236,25 @@ final class ClusterRestoreTest {
             request = b.backUpNode(directory.resolve("backup"));
             assertRefused("Unpair the sites", () -> b.startRestore(request));
         }
-        try (TestCluster fresh = new TestCluster(directory, Shape.LISTED, 3, Map.of())) {
+        try (TestCluster fresh = new TestCluster(directory, Shape.LISTED, 1, Map.of())) {
             String notes = fresh.startRestore(request).path("notes").toString();
             assertTrue(notes.contains("A link to another site is not restored"), notes);
             fresh.completeRestore();
             fresh.send("new");
             fresh.assertMessages("before the link", "mirrored", "new");
+
+            try (TestCluster other = new TestCluster(directory, Shape.STANDALONE, 1, Map.of())) {
+                String token =
+                        fresh.admin()
+                                .post("/dr/pair", Map.of("site", "x", "mirror", "y"))
+                                .path("token")
+                                .asText();
+                other.admin().post("/dr/join", Map.of("token", token));
+                other.await(
+                        "mirroring",
+                        () -> other.admin().get("/dr/progress").path("complete").asBoolean());
+                fresh.send("paired again");
+            }
         }
     }
 

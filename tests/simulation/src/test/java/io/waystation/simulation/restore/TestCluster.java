@@ -14,6 +14,8 @@ import io.waystation.spi.store.BackupSettings;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.ResponseCode;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,6 +49,7 @@ final class TestCluster implements AutoCloseable {
     private final List<String> names = new ArrayList<>();
     private final LocalNameServer routes = new LocalNameServer();
     private final Queue<String> log = new ConcurrentLinkedQueue<>();
+    private @Nullable NodeApi admin;
 
     /** How the settings files describe the cluster. */
     enum Shape {
@@ -81,9 +84,12 @@ final class TestCluster implements AutoCloseable {
             start(i);
         }
         awaitRegistration(shape == Shape.STANDALONE ? 0 : count);
-        nodes.getFirst()
-                .api()
-                .setUp(Files.readString(nodes.getFirst().data().resolve("setup-code")).strip());
+        admin =
+                nodes.getFirst()
+                        .api()
+                        .setUp(
+                                Files.readString(nodes.getFirst().data().resolve("setup-code"))
+                                        .strip());
     }
 
     private Map<String, String> settings(int node, Shape shape) {
@@ -142,11 +148,17 @@ final class TestCluster implements AutoCloseable {
     }
 
     void start(int node) throws Exception {
+        if (node == 0) {
+            admin = null;
+        }
         assertEquals(Optional.empty(), nodes.get(node).start(Duration.ZERO));
     }
 
     NodeApi admin() {
-        return nodes.getFirst().api().asAdministrator();
+        if (admin == null) {
+            admin = nodes.getFirst().api().asAdministrator();
+        }
+        return admin;
     }
 
     /** Returns the address of the master of g1, or an empty string. */
@@ -261,7 +273,7 @@ final class TestCluster implements AutoCloseable {
 
     /** Waits for a condition. A refused request counts as not met. */
     void await(String description, Callable<Boolean> condition) throws Exception {
-        long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(45);
+        long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(90);
         String refusal = "";
         while (System.nanoTime() - deadlineNs < 0) {
             try {

@@ -18,6 +18,8 @@ import io.waystation.system.client.QueueRef;
 import io.waystation.system.client.Received;
 import io.waystation.system.client.Sent;
 import io.waystation.system.drill.Runbook;
+import io.waystation.system.drill.ThreeNodes;
+import io.waystation.system.release.ConsoleApi;
 import io.waystation.system.server.CommandLine;
 import io.waystation.system.server.CommandLine.Outcome;
 import io.waystation.system.server.MessageServer;
@@ -275,6 +277,37 @@ final class BackupCommandTest extends ClientTest {
             }
         }
         return bySize.lastEntry().getValue();
+    }
+
+    @Test
+    void undoesAMistakeWhileTheNodeRuns() throws Exception {
+        Producer producer = connect(ClientVersion.V5_5_0).producer("P-" + group);
+        send(producer, 0);
+        assertEquals(0, run("backup", "create", "--to", backup.toString()).code());
+        send(producer, 1);
+        String url;
+        try (ConsoleApi api = new ConsoleApi(node.directory())) {
+            api.createUsers();
+            url = api.url();
+        }
+
+        assertFails(
+                1,
+                "add --yes",
+                asAdministrator(url, "cluster", "restore", "--target", backup.toString()));
+        Outcome restored = asAdministrator(url, Runbook.command("must be undone", backup));
+        assertEquals(0, restored.code(), restored::toString);
+        await().atMost(ThreeNodes.LIMIT)
+                .until(() -> run("cluster", "restore", "--status").out().contains("DONE"));
+        assertEquals(1, readAll().size());
+        assertTrue(run("quarantine", "list").out().contains("restored"));
+    }
+
+    private static Outcome asAdministrator(String url, String... arguments) throws Exception {
+        List<String> all = new ArrayList<>(List.of(arguments));
+        all.addAll(List.of("--console", url, "--user", ConsoleApi.USER));
+        return CommandLine.run(
+                Map.of("WAYSTATION_PASSWORD", ConsoleApi.SECRET), "", all.toArray(String[]::new));
     }
 
     private Outcome run(String... arguments) throws Exception {

@@ -50,6 +50,11 @@ public final class ConsoleApi implements AutoCloseable {
                 Map.of("accessKey", USER, "secretKey", SECRET, "administrator", true));
     }
 
+    /** Returns the URL of the node's console. */
+    public String url() {
+        return root.replace("/api/v1", "");
+    }
+
     public JsonNode signIn() {
         // Retry the sign-in, because the account may not have reached this node yet and there is no
         // other way to check.

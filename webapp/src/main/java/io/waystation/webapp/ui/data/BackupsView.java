@@ -1,7 +1,6 @@
 package io.waystation.webapp.ui.data;
 
 import com.vaadin.flow.component.button.Button;
-import com.vaadin.flow.component.html.Div;
 import com.vaadin.flow.component.html.Paragraph;
 import com.vaadin.flow.component.html.Span;
 import com.vaadin.flow.component.icon.VaadinIcon;
@@ -13,19 +12,17 @@ import com.vaadin.flow.router.Route;
 
 import io.waystation.management.backup.BackupRun;
 import io.waystation.management.backup.Backups;
-import io.waystation.management.backup.RestorePlan;
 import io.waystation.management.backup.cluster.ClusterBackupStatus;
 import io.waystation.management.backup.cluster.ClusterBackups;
 import io.waystation.management.backup.cluster.ClusterRun;
 import io.waystation.management.service.Operator;
 import io.waystation.webapp.ui.DataGrid;
-import io.waystation.webapp.ui.ErrorMessages;
 import io.waystation.webapp.ui.Form;
 import io.waystation.webapp.ui.Formats;
+import io.waystation.webapp.ui.Links;
 import io.waystation.webapp.ui.LiveView;
 import io.waystation.webapp.ui.MainLayout;
 import io.waystation.webapp.ui.MenuEntry;
-import io.waystation.webapp.ui.RestartScreen;
 import io.waystation.webapp.ui.Rows;
 import io.waystation.webapp.ui.Status;
 
@@ -78,7 +75,7 @@ public final class BackupsView extends LiveView<BackupsView.Snapshot> {
         unschedule =
                 action(ClusterBackups.SCHEDULE_BACKUPS, "unschedule-backups", this::unschedule);
         backUpNow = action(Backups.CREATE_BACKUP, "back-up-now", this::backUpNow);
-        action(Backups.RESTORE_BACKUP, "restore-backup", this::restore);
+        action(Backups.RESTORE_BACKUP, "restore-backup", () -> Links.open(RestoreView.PATH));
         HorizontalLayout nodeActions =
                 new HorizontalLayout(
                         action(Backups.CREATE_BACKUP, "create-backup", this::create),
@@ -182,52 +179,6 @@ public final class BackupsView extends LiveView<BackupsView.Snapshot> {
                 .open(
                         "button.check-backup",
                         () -> operator().backups().check(directory.getValue().strip()));
-    }
-
-    private void restore() {
-        TextField directory = existingBackupField();
-        new Form(this, getTranslation("button.restore-backup"))
-                .with(directory)
-                .open(
-                        "button.preview",
-                        () ->
-                                restore(
-                                        operator()
-                                                .backups()
-                                                .previewRestore(directory.getValue().strip())));
-    }
-
-    private void restore(RestorePlan planned) {
-        Div preview = new Div();
-        preview.setId("preview");
-        preview.addClassName("narrow");
-        preview.add(
-                new Paragraph(
-                        getTranslation(
-                                "restore.comesBack",
-                                planned.group(),
-                                planned.node(),
-                                Formats.time(planned.madeMs()),
-                                planned.bytes() / KIB)));
-        if (!planned.obstacle().isEmpty()) {
-            preview.add(new Paragraph(ErrorMessages.translate(planned.obstacle())));
-        } else {
-            preview.add(
-                    new Paragraph(getTranslation("restore.goes", planned.replacedBytes() / KIB)),
-                    new Paragraph(getTranslation("restore.restarts")));
-        }
-        TextField confirmation = new TextField(getTranslation("restore.confirm", planned.group()));
-        confirmation.setId("confirmation");
-        new Form(this, getTranslation("button.restore-backup"))
-                .with(preview, confirmation)
-                .open(
-                        "button.restore-backup",
-                        () -> {
-                            operator()
-                                    .backups()
-                                    .restore(planned.folder(), confirmation.getValue().strip());
-                            RestartScreen.restartNode(this, "/backups");
-                        });
     }
 
     @Override

@@ -27,6 +27,7 @@ import java.util.Map;
             TopologyCommand.class,
             CheckCommand.class,
             RepairCommand.class,
+            ClusterRestoreCommand.class,
             RecoverCommand.class,
             RollingUpgradeCommand.class,
             UpgradeCommand.Finalize.class

@@ -1,0 +1,206 @@
+package io.waystation.launcher.cli.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+import io.waystation.apiclient.ApiClient;
+import io.waystation.launcher.cli.ConsoleCommand;
+import io.waystation.launcher.home.StartException;
+import io.waystation.launcher.text.ControlCharacters;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+
+/** The {@code waystation cluster restore} command. */
+@Command(
+        name = "restore",
+        description = {
+            "Restores all groups and the controller's state from a backup, while the nodes run.",
+            "Without --yes it only shows the preview. The nodes verify their data, then restart.",
+            "The current stores move to the quarantine. Needs an administrator."
+        })
+final class ClusterRestoreCommand extends ConsoleCommand {
+    private static final String PATH = "/restore";
+    private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    @Mixin private TargetOptions target = new TargetOptions();
+
+    @Option(
+            names = "--backup",
+            paramLabel = "ID",
+            description =
+                    "A backup from --list. Default: the newest. With --until, any backup of the"
+                            + " cluster.")
+    private String backup = "";
+
+    @Option(
+            names = "--until",
+            paramLabel = "TIME",
+            description = "Restores the state at a time, such as 2030-05-01T14:30:00+08:00.")
+    private @Nullable OffsetDateTime until;
+
+    @Option(
+            names = "--keep-accounts",
+            description = "Keeps the current accounts, client users and certificates.")
+    private boolean keepAccounts;
+
+    @ArgGroup private Mode mode = new Mode();
+
+    /** What the command does; the options exclude each other. */
+    static final class Mode {
+        @Option(names = "--yes", description = "Starts the restore, and waits until it is decided.")
+        private boolean isConfirmed;
+
+        @Option(names = "--dry-run", description = "Shows the preview only.")
+        private boolean isDryRun;
+
+        @Option(
+                names = "--list",
+                description = "Lists the backups in the target, by default the schedule's.")
+        private boolean lists;
+
+        @Option(names = "--status", description = "Shows the phase of the latest restore.")
+        private boolean showsStatus;
+
+        @Option(names = "--cancel", description = "Cancels a restore that is not decided yet.")
+        private boolean cancels;
+    }
+
+    @Override
+    public void run(ApiClient client) {
+        Map<String, Object> request = new HashMap<>();
+        if (!target.toMap().isEmpty()) {
+            request.put("target", target.toMap());
+        }
+        if (mode.lists) {
+            JsonNode listing = client.post(PATH + "/backups", request);
+            print(listing.path("backups"), "id", "series", "startedMs");
+            report("Warning: ", listing.path("unreadable"));
+        } else if (mode.cancels) {
+            client.post(PATH + "/cancel", Map.of());
+        } else if (mode.showsStatus) {
+            printOne(client.get(PATH), "phase", "backup", "untilMs", "who", "startedMs", "failure");
+        } else {
+            request.put("backup", backup);
+            request.put(
+                    "untilMs", until == null ? 0 : Math.max(1, until.toInstant().toEpochMilli()));
+            request.put("keepAccounts", keepAccounts);
+            restore(client, request);
+        }
+    }
+
+    private void restore(ApiClient client, Map<String, Object> request) {
+        request.put("preview", true);
+        JsonNode plan = client.post(PATH, request);
+        print(
+                isJson() ? plan : plan.path("groups"),
+                "name",
+                "strategy",
+                "members",
+                "portOffset",
+                "bytes",
+                "base");
+        if (!isJson()) {
+            describe(plan);
+        }
+        if (!plan.path("obstacles").isEmpty()) {
+            throw new StartException(
+                    String.join(
+                            "\n",
+                            plan.path("obstacles").valueStream().map(JsonNode::asText).toList()));
+        }
+        if (mode.isDryRun) {
+            return;
+        }
+        if (!mode.isConfirmed) {
+            throw new StartException("Nothing was changed: add --yes to restore");
+        }
+        request.putAll(
+                Map.of(
+                        "preview",
+                        false,
+                        "backup",
+                        plan.path("backup").asText(),
+                        "confirmation",
+                        plan.path("confirmation").asText()));
+        client.post(PATH, request);
+        awaitDecision(client);
+    }
+
+    private void describe(JsonNode plan) {
+        err().printf(
+                        "Backup %s; the cluster's backups cover %s to %s%n",
+                        ControlCharacters.escape(plan.path("backup").asText()),
+                        Instant.ofEpochMilli(plan.path("earliestMs").asLong()),
+                        Instant.ofEpochMilli(plan.path("latestMs").asLong()));
+        err().printf(
+                        "The current stores of %s move to the quarantine%n",
+                        plan.path("replacedGroups"));
+        for (JsonNode node : plan.path("nodes")) {
+            err().printf(
+                            "Node %s needs %s bytes, and has %s%n",
+                            node.path("node").asText(),
+                            node.path("neededBytes"),
+                            node.path("freeBytes"));
+        }
+        if (!plan.path("voters").isEmpty()) {
+            err().println("Voters: " + plan.path("voters"));
+        }
+        report("", plan.path("notes"));
+    }
+
+    private void report(String prefix, JsonNode lines) {
+        lines.forEach(line -> err().println(prefix + ControlCharacters.escape(line.asText())));
+        err().flush();
+    }
+
+    /** The wait ends at the decision, because the caller's account may not exist afterwards. */
+    private void awaitDecision(ApiClient client) {
+        String shown = "";
+        JsonNode status = client.get(PATH);
+        while (List.of("STARTING", "STAGING").contains(status.path("phase").asText())) {
+            String progress =
+                    status.path("nodes")
+                            .valueStream()
+                            .map(
+                                    node ->
+                                            "%s: %s %s %%"
+                                                    .formatted(
+                                                            node.path("node").asText(),
+                                                            node.path("stage").asText(),
+                                                            node.path("percent")))
+                            .collect(Collectors.joining(", "));
+            if (!progress.equals(shown)) {
+                err().println(progress);
+                err().flush();
+                shown = progress;
+            }
+            LockSupport.parkNanos(POLL_NS);
+            status = client.get(PATH);
+        }
+        switch (status.path("phase").asText()) {
+            case "FAILED" ->
+                    throw new StartException(
+                            "Nothing was changed. " + status.path("failure").asText());
+            case "CANCELLED" ->
+                    throw new StartException("The restore was cancelled; nothing was changed");
+            default ->
+                    err().println(
+                                    "The restore is decided and the nodes restart. See 'waystation"
+                                            + " cluster restore --status'");
+        }
+        err().flush();
+    }
+}
