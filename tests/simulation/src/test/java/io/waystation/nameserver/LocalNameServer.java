@@ -1,19 +1,32 @@
 package io.waystation.nameserver;
 
+import io.waystation.spi.access.AccessRules;
 import io.waystation.spi.route.ClientZones;
 import io.waystation.spi.route.RouteRegistry;
 import io.waystation.spi.route.ZoneNetworks;
+import io.waystation.spi.tls.NodeTls;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 
 /** A name server on a loopback port, for tests in other packages. */
 public final class LocalNameServer implements AutoCloseable {
-    private final NameServer server =
-            NameServer.start(
-                    new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                    null,
-                    new ClientZones("default", () -> ZoneNetworks.NONE));
+    private final NameServer server;
+
+    public LocalNameServer() {
+        this(NodeTls.disabled());
+    }
+
+    /** Starts a name server that uses a node's TLS mode and certificate. */
+    public LocalNameServer(NodeTls tls) {
+        server =
+                NameServer.start(
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                        null,
+                        new ClientZones("default", () -> ZoneNetworks.NONE),
+                        new KvConfig(),
+                        new PortSecurity(tls, () -> AccessRules.NONE));
+    }
 
     public RouteRegistry registry() {
         return server.registry();

@@ -1,12 +1,12 @@
 package io.waystation.controller.node;
 
-import io.waystation.controller.admin.ControllerSeeds;
 import io.waystation.controller.protocol.TopologyCodec;
 import io.waystation.spi.Check;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.file.DurableFiles;
 import io.waystation.spi.topology.ClusterTopology;
+import io.waystation.spi.topology.ControllerSeeds;
 import io.waystation.spi.topology.GroupDefinition;
 import io.waystation.spi.topology.NodeInfo;
 import io.waystation.spi.topology.Topology;

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
+import io.waystation.client.WaystationException;
 import io.waystation.controller.KeyValues;
 import io.waystation.management.Change;
 import io.waystation.management.ManagementException;
@@ -239,7 +240,7 @@ public final class RestoreAgent implements AutoCloseable {
             } else if (restore.phase().isUndecided() && !isRestoredBy(restore)) {
                 drive(restore);
             }
-        } catch (ManagementException | io.waystation.client.WaystationException e) {
+        } catch (ManagementException | WaystationException e) {
             LOG.debug("The restore cannot continue yet: {}", e.getMessage());
         } catch (RuntimeException e) {
             LOG.error("Failed to continue the restore", e);
@@ -271,9 +272,10 @@ public final class RestoreAgent implements AutoCloseable {
                 LOG.info("Restore {} is decided; restarting on the restored data", job.ticket.id());
                 node.restarts().restart(node.self(), restore.who());
             }
-        } else if (isSame
-                ? !restore.phase().isUndecided()
-                : restore.number() >= job.ticket.number()) {
+        } else if (!isRestarting
+                && (isSame
+                        ? !restore.phase().isUndecided()
+                        : restore.number() >= job.ticket.number())) {
             staging.discard(job);
         }
     }

@@ -2,7 +2,6 @@ package io.waystation.management.restore;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 
-import io.waystation.controller.admin.ControllerSeeds;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.state.SecretFile;
@@ -16,6 +15,7 @@ import io.waystation.spi.store.BackupProgress;
 import io.waystation.spi.store.BackupRestores;
 import io.waystation.spi.store.BackupSettings;
 import io.waystation.spi.store.StagedRestore;
+import io.waystation.spi.topology.ControllerSeeds;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -168,6 +168,19 @@ final class SettingsTransferTest {
         assertTrue(backup.alarms().alarms().toString().contains("nothing is lost"));
     }
 
+    @Test
+    void aFileOfARestoreThatCannotBeReadIsNotDamaged() throws IOException {
+        Path file = Files.createDirectory(b.data.resolve(RestoredGroup.PENDING));
+        ClusterId cluster = ClusterId.generate(new SplittableRandom(1));
+        b.put("restored.configuration", cluster.toString());
+        SettingsBackup backup =
+                new SettingsBackup(b.store, Optional.empty(), _ -> ClusterState.NONE, b.data, "");
+
+        backup.importPending(Optional.of(cluster));
+        assertTrue(Files.exists(file));
+        assertEquals(List.of(), backup.alarms().alarms());
+    }
+
     private void exchange(Site primary) {
         for (int round = 0; round < 2; round++) {
             b.link.merge(a.link.export(), primary == b);

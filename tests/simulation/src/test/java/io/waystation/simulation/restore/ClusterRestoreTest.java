@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -129,12 +130,16 @@ final class ClusterRestoreTest {
                     List.of("sync", "raft"),
                     admin.get("/broker-groups").findValuesAsText("strategy"));
             assertEquals(3, admin.get("/voters").size());
-            JsonNode configuration = admin.get("/configuration");
-            assertEquals(
-                    "720",
-                    configuration.findPath("group.g1.retentionHours").asText(),
-                    configuration.toString());
-            assertEquals("2", configuration.findPath("group.g1.minInSync").asText());
+            Map<String, String> options = new HashMap<>();
+            admin.get("/configuration")
+                    .path("entries")
+                    .forEach(
+                            entry ->
+                                    options.put(
+                                            entry.path("key").asText(),
+                                            entry.path("desired").asText()));
+            assertEquals("720", options.get("group.g1.retentionHours"));
+            assertEquals("2", options.get("group.g1.minInSync"));
             assertEquals(List.of("admin", "ann"), admin.get("/users").findValuesAsText("name"));
             assertEquals("permissive", admin.get("/tls").path("mode").asText());
             assertEquals(authority, admin.get("/tls").at("/authorities/0/fingerprint").asText());

@@ -11,12 +11,15 @@ import io.waystation.simulation.embedded.EmbeddedNode;
 import io.waystation.simulation.embedded.NodeApi;
 import io.waystation.simulation.embedded.Partitions;
 import io.waystation.spi.store.BackupSettings;
+import io.waystation.spi.tls.NodeTls;
+import io.waystation.spi.transport.NodeTransport;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.ResponseCode;
 
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -47,7 +50,14 @@ final class TestCluster implements AutoCloseable {
     final List<EmbeddedNode> nodes = new ArrayList<>();
     private final List<Integer> ports = new ArrayList<>();
     private final List<String> names = new ArrayList<>();
-    private final LocalNameServer routes = new LocalNameServer();
+    private volatile NodeTls tls = NodeTls.disabled();
+    private final LocalNameServer routes =
+            new LocalNameServer(
+                    (NodeTls)
+                            Proxy.newProxyInstance(
+                                    NodeTls.class.getClassLoader(),
+                                    new Class<?>[] {NodeTls.class},
+                                    (_, method, arguments) -> method.invoke(tls, arguments)));
     private final Queue<String> log = new ConcurrentLinkedQueue<>();
     private @Nullable NodeApi admin;
 
@@ -148,10 +158,13 @@ final class TestCluster implements AutoCloseable {
     }
 
     void start(int node) throws Exception {
+
+        assertEquals(Optional.empty(), nodes.get(node).start(Duration.ZERO));
         if (node == 0) {
             admin = null;
+            // The shared name server stands in for the first node's.
+            tls = nodes.getFirst().service(NodeTransport.class).orElseThrow().tls();
         }
-        assertEquals(Optional.empty(), nodes.get(node).start(Duration.ZERO));
     }
 
     NodeApi admin() {
@@ -273,7 +286,8 @@ final class TestCluster implements AutoCloseable {
 
     /** Waits for a condition. A refused request counts as not met. */
     void await(String description, Callable<Boolean> condition) throws Exception {
-        long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(90);
+        long deadlineNs =
+                System.nanoTime() + TimeUnit.SECONDS.toNanos(Long.getLong("waystation.waitS", 90));
         String refusal = "";
         while (System.nanoTime() - deadlineNs < 0) {
             try {

@@ -3,6 +3,7 @@ package io.waystation.launcher.cli.admin;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import io.waystation.apiclient.ApiClient;
+import io.waystation.apiclient.ApiException;
 import io.waystation.launcher.cli.ConsoleCommand;
 import io.waystation.launcher.home.StartException;
 import io.waystation.launcher.text.ControlCharacters;
@@ -136,7 +137,14 @@ final class ClusterRestoreCommand extends ConsoleCommand {
                         "confirmation",
                         plan.path("confirmation").asText()));
         client.post(PATH, request);
-        awaitDecision(client);
+        try {
+            awaitDecision(client);
+        } catch (ApiException e) {
+            throw new StartException(
+                    "The restore continues, but its progress is unknown (%s). See 'waystation cluster restore --status'"
+                            .formatted(e.getMessage()),
+                    e);
+        }
     }
 
     private void describe(JsonNode plan) {

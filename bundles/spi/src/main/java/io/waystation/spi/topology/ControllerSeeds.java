@@ -1,7 +1,8 @@
-package io.waystation.controller.admin;
+package io.waystation.spi.topology;
 
 import io.waystation.spi.NodeId;
-import io.waystation.spi.topology.Topology;
+
+import org.osgi.annotation.versioning.ProviderType;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -12,6 +13,7 @@ import java.util.List;
  * precedence over {@code controller.voters} and {@code broker.groups}, so that a restore changes no
  * settings file. An OSGi service on every node. Thread-safe.
  */
+@ProviderType
 public interface ControllerSeeds {
     /**
      * Durably writes the files into a directory, whose entries later move to the data directory.
