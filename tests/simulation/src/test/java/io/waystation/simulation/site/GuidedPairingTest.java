@@ -55,7 +55,7 @@ final class GuidedPairingTest {
         assertEquals("WAITING", nodes.api("a1").get("/dr/progress").at("/steps/0/status").asText());
         assertTrue(nodes.accepts("a1"));
 
-        nodes.set("a1", "leaseMs", "3s");
+        nodes.set("a1", "leaseMs", "10s");
         assertEquals("[]", nodes.join("b1", token).path("restart").toString());
         assertRefused("already used this token", () -> nodes.join("c1", token));
         assertEquals(Map.of(), nodes.configuration("c1").settings());

@@ -103,6 +103,7 @@ final class SiteChangesTest {
     void witnessIsReplacedAndRemovedAcrossCuts() throws Exception {
         pair("w1");
         nodes.startStandalone("v1");
+        nodes.set("a1", "leaseMs", "3s");
         String replacement = nodes.linkAddress("v1");
         nodes.set("a1", "witness", replacement);
         assertRefused(
@@ -121,10 +122,10 @@ final class SiteChangesTest {
         assertTrue(nodes.configuration("b1").isTakeoverSuspended());
         long cutNs = System.nanoTime();
         nodes.await(
-                "two leases",
+                "three leases",
                 () -> {
                     assertEquals("a", nodes.api("b1").get("/dr").at("/0/primary").asText());
-                    return System.nanoTime() - cutNs > TimeUnit.SECONDS.toNanos(6);
+                    return System.nanoTime() - cutNs > TimeUnit.SECONDS.toNanos(9);
                 });
         nodes.heal();
         nodes.awaitComplete();

@@ -184,17 +184,20 @@ final class SiteNodes implements AutoCloseable {
                 .post("/dr/join", Map.of("token", token, "asWitness", name.charAt(0) >= 'v'));
     }
 
-    /** Pairs a1 and b1 with a short lease, and lets them reach each other through relays. */
+    /** Pairs a1 and b1, and lets them reach each other through relays. */
     void pair(Map<String, String> fields, String... witness) throws Exception {
         Map<String, String> body = new HashMap<>(fields);
         Stream.of(witness).forEach(name -> body.put("witness", linkAddress(name)));
         String token = invite(body);
+        // Adding a witness takes a lease period.
         JsonNode unused = set("a1", "leaseMs", "3s");
         JsonNode unusedMirror = join("b1", token);
         for (String name : witness) {
             JsonNode unusedWitness = join(name, token);
         }
         awaitComplete();
+        // A busy machine must not make a lease expire.
+        JsonNode unusedLease = set("a1", "leaseMs", "10s");
         relay("a1", "b1");
         relay("b1", "a1");
         awaitComplete();
