@@ -24,10 +24,10 @@ import java.util.TreeMap;
  * nothing; the preview lists the same preconditions. Thread-safe; methods block.
  */
 public final class SiteChanges {
-    public static final Action CHANGE_SITES = administrative("CHANGE_SITES");
-    public static final Action ROTATE_LINK_KEY = administrative("ROTATE_LINK_KEY");
-    public static final Action UNPAIR_SITES = administrative("UNPAIR_SITES");
-    public static final Action CONTINUE_ALONE = administrative("CONTINUE_ALONE");
+    public static final Action CHANGE_SITES = Action.of("CHANGE_SITES", Role.ADMINISTRATOR).previewedBy(Role.VIEWER).allowedForLocalUser();
+    public static final Action ROTATE_LINK_KEY = Action.of("ROTATE_LINK_KEY", Role.ADMINISTRATOR).previewedBy(Role.VIEWER).allowedForLocalUser();
+    public static final Action UNPAIR_SITES = Action.of("UNPAIR_SITES", Role.ADMINISTRATOR).previewedBy(Role.VIEWER).allowedForLocalUser();
+    public static final Action CONTINUE_ALONE = Action.of("CONTINUE_ALONE", Role.ADMINISTRATOR).previewedBy(Role.VIEWER).allowedForLocalUser();
 
     private final ActionContext context;
     private final LocalSite local;
@@ -52,10 +52,6 @@ public final class SiteChanges {
         this.local = local;
         this.exchange = new SiteExchange(local);
         this.runner = new ChangeRunner(local, exchange);
-    }
-
-    private static Action administrative(String name) {
-        return Action.of(name, Role.ADMINISTRATOR).previewedBy(Role.VIEWER).allowedForLocalUser();
     }
 
     @Endpoint(
