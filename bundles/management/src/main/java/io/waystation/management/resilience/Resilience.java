@@ -35,24 +35,26 @@ public final class Resilience {
     private final LayoutReader reader;
     private final ClusterConfiguration configuration;
     private final Nodes nodes;
+    private final DisasterCheck disasters;
 
     public Resilience(
             ActionContext context,
             LayoutReader reader,
             ClusterConfiguration configuration,
-            Nodes nodes) {
+            Nodes nodes, DisasterCheck disasters) {
         this.context = context;
         this.reader = reader;
         this.configuration = configuration;
         this.nodes = nodes;
+        this.disasters = disasters;
     }
 
     @Endpoint(
             route = "GET /cluster/check",
             action = "SEE_NODES",
-            summary = "Checks whether the cluster survives the loss of any node and of any zone")
+            summary = "Checks whether the cluster survives the loss of a node, a zone and a site, and has recent backups")
     public ResilienceReport check() {
-        return context.read(Nodes.SEE_NODES, this::report);
+        return context.read(Nodes.SEE_NODES, () -> disasters.extend(report()));
     }
 
     private ResilienceReport report() {

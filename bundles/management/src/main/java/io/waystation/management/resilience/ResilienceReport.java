@@ -12,6 +12,10 @@ import java.util.List;
  *     one. A group that is configured to pause writes after such a loss counts as surviving
  * @param nodes the number of nodes
  * @param findings the findings, ordered by severity
+ * @param survivesSiteLoss whether {@code siteLoss} is NONE and the failover is automatic
+ * @param siteLoss what the loss of a whole site would cost, for the worst broker group
+ * @param automaticSiteFailover whether the other site would take over without an operator
+ * @param backups whether every broker group has a recent, verified cluster backup
  */
 public record ResilienceReport(
         boolean passed,
@@ -19,4 +23,44 @@ public record ResilienceReport(
         boolean survivesZoneLoss,
         int nodes,
         List<String> zones,
-        List<Finding> findings) {}
+        List<Finding> findings,
+        boolean survivesSiteLoss,
+        SiteLoss siteLoss,
+        boolean automaticSiteFailover,
+        BackupState backups) {
+
+    /** The cost of losing a site, lowest first. The names are part of the HTTP API. */
+    public enum SiteLoss {
+        /** The mirror has every acknowledged message. */
+        NONE,
+        /** The mirror follows asynchronously. */
+        NEWEST_MESSAGES,
+        UNKNOWN,
+        /** A group has no mirror, or its mirror does not follow. */
+        UNPROTECTED,
+        SINGLE_SITE,
+        /** The report is the preview of a repair, which does not concern the sites. */
+        NOT_CHECKED
+    }
+
+    /** The state of the backups of the worst broker group. The names are part of the HTTP API. */
+    public enum BackupState {
+        RECENT,
+        OLD,
+        MISSING,
+        UNKNOWN,
+        /** The report is the preview of a repair, which does not concern the backups. */
+        NOT_CHECKED
+    }
+
+    /** Creates a report on nodes and zones only. */
+    ResilienceReport(
+            boolean passed,
+            boolean survivesNodeLoss,
+            boolean survivesZoneLoss,
+            int nodes,
+            List<String> zones,
+            List<Finding> findings) {
+        this(passed, survivesNodeLoss, survivesZoneLoss, nodes, zones, findings, false, SiteLoss.NOT_CHECKED, false, BackupState.NOT_CHECKED);
+    }
+}

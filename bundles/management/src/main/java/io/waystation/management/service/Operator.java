@@ -1,5 +1,6 @@
 package io.waystation.management.service;
 
+import io.waystation.management.resilience.DisasterCheck;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
@@ -169,7 +170,6 @@ public final class Operator {
                         parts.upgrade(),
                         parts.nodeAlarms());
         rollingUpgrades = new RollingUpgrades(context, layouts, parts.container());
-        resilience = new Resilience(context, layouts, configuration, nodes);
         diagnostics = new Diagnostics(context, parts.logDirectory());
         backups = new Backups(context, session, parts.backups(), parts.self(), parts.data());
         clusterBackups = new ClusterBackups(context, parts.clusterBackups());
@@ -185,6 +185,7 @@ public final class Operator {
                         parts.localSite(),
                         () -> brokerGroups.list().stream().map(BrokerGroup::name).toList());
         siteChanges = new SiteChanges(context, parts.localSite());
+        resilience = new Resilience(context, layouts, configuration, nodes, new DisasterCheck(sites, siteChanges, clusterBackups, parts.shared()));
         topics = new Topics(context, cluster, reader, zones);
         groups = new ConsumerGroups(context, cluster);
         messages = new Messages(context, cluster);

@@ -1,5 +1,7 @@
 package io.waystation.webapp.ui.resilience;
 
+import io.waystation.management.resilience.ResilienceReport.SiteLoss;
+import io.waystation.management.resilience.ResilienceReport.BackupState;
 import com.vaadin.flow.component.details.Details;
 import com.vaadin.flow.component.html.ListItem;
 import com.vaadin.flow.component.html.Span;
@@ -25,6 +27,9 @@ final class ReportView extends Details {
                         new Span(getTranslation("resilience.title")),
                         verdict("node", report.survivesNodeLoss(), report.nodes()),
                         verdict("zone", report.survivesZoneLoss(), report.zones().size()));
+        if (report.siteLoss() != SiteLoss.NOT_CHECKED) {
+            verdicts.add(siteVerdict(report), backupVerdict(report.backups()));
+        }
         verdicts.setWrap(true);
         verdicts.setAlignItems(Alignment.BASELINE);
         setSummary(verdicts);
@@ -41,6 +46,28 @@ final class ReportView extends Details {
             findings.add(new ListItem(getTranslation("resilience.noFindings")));
         }
         add(findings);
+    }
+
+    private Span siteVerdict(ResilienceReport report) {
+        Status status =
+                switch (report.siteLoss()) {
+                    case NONE -> report.survivesSiteLoss() ? Status.OK : Status.INFO;
+                    case NEWEST_MESSAGES -> Status.INFO;
+                    case UNPROTECTED -> Status.WARNING;
+                    case UNKNOWN, SINGLE_SITE, NOT_CHECKED -> Status.NEUTRAL;
+                };
+        String key = report.survivesSiteLoss() ? "SURVIVES" : report.siteLoss().name();
+        return status.badge(getTranslation("resilience.site." + key));
+    }
+
+    private Span backupVerdict(BackupState backups) {
+        Status status =
+                switch (backups) {
+                    case RECENT -> Status.OK;
+                    case OLD, MISSING -> Status.WARNING;
+                    case UNKNOWN, NOT_CHECKED -> Status.NEUTRAL;
+                };
+        return status.badge(getTranslation("resilience.backups." + backups));
     }
 
     /**

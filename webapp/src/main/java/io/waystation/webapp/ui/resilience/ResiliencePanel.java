@@ -100,6 +100,7 @@ public final class ResiliencePanel extends HorizontalLayout {
                 mayRepair
                         && result.nodes() > 1
                         && result.findings().stream()
-                                .anyMatch(finding -> finding.kind() != Finding.Kind.SINGLE_ZONE));
+                                .map(Finding::kind)
+ .anyMatch(kind -> kind != Finding.Kind.SINGLE_ZONE && !kind.concernsDisasters()));
     }
 }

@@ -14,9 +14,9 @@ import java.io.PrintWriter;
 @Command(
         name = "check",
         description = {
-            "Checks whether the cluster survives the loss of any node and of any zone.",
-            "Exit code 1: it does not, a node or voter is down, or an alarm reports a fault. A"
-                    + " single zone is not a failure."
+            "Checks whether the cluster survives the loss of any node, of any zone and of a site, and whether it has recent backups.",
+            "Exit code 1: it does not survive the loss of a node or zone, a node or voter is down, or an alarm reports a fault. A"
+                    + " single zone, a single site or a missing backup is not a failure."
         })
 final class CheckCommand extends ConsoleCommand {
     @Override
@@ -35,12 +35,44 @@ final class CheckCommand extends ConsoleCommand {
     static void describe(JsonNode report, PrintWriter out) {
         out.println("Survives the loss of any node: " + yesOrNo(report.path("survivesNodeLoss")));
         out.println("Survives the loss of any zone: " + yesOrNo(report.path("survivesZoneLoss")));
+        describeSite(report, out);
+        describeBackups(report, out);
         for (JsonNode finding : report.path("findings")) {
             out.printf(
                     "%-8s%s%n",
                     finding.path("severity").asText(), finding.path("message").asText());
         }
         out.flush();
+    }
+
+    /** Prints nothing for the preview of a repair, or for a node of an earlier release. */
+    private static void describeSite(JsonNode report, PrintWriter out) {
+        String failover = report.path("automaticSiteFailover").asBoolean() ? "automatic" : "manual";
+        String verdict =
+                switch (report.path("siteLoss").asText()) {
+                    case "NONE" -> yesOrNo(report.path("survivesSiteLoss")) + " (no message is lost; failover is " + failover + ")";
+                    case "NEWEST_MESSAGES" -> "no (the newest messages can be lost; failover is " + failover + ")";
+                    case "UNPROTECTED" -> "no (a group has no current mirror)";
+                    case "SINGLE_SITE" -> "no (there is no second site)";
+                    case "UNKNOWN" -> "unknown";
+                    default -> "";
+                };
+        if (!verdict.isEmpty()) {
+            out.println("Survives the loss of a site: " + verdict);
+        }
+    }
+
+    private static void describeBackups(JsonNode report, PrintWriter out) {
+        String verdict =
+                switch (report.path("backups").asText()) {
+                    case "RECENT" -> "yes";
+                    case "OLD", "MISSING" -> "no";
+                    case "UNKNOWN" -> "unknown";
+                    default -> "";
+                };
+        if (!verdict.isEmpty()) {
+            out.println("Has a recent verified backup of every group: " + verdict);
+        }
     }
 
     private static String yesOrNo(JsonNode value) {

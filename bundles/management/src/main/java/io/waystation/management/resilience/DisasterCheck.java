@@ -1,0 +1,72 @@
+package io.waystation.management.resilience;
+
+import io.waystation.management.ManagementException;
+import io.waystation.management.alert.Setting;
+import io.waystation.management.backup.cluster.ClusterBackups;
+import io.waystation.management.resilience.Finding.Kind;
+import io.waystation.management.resilience.ResilienceReport.BackupState;
+import io.waystation.management.resilience.ResilienceReport.SiteLoss;
+import io.waystation.management.site.SiteChanges;
+import io.waystation.management.site.SiteOverview;
+import io.waystation.management.site.Sites;
+import io.waystation.management.state.KeyValueCache;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * Adds the loss of a site and the state of the backups to the resilience check. What it cannot read
+ * is reported as unknown. Thread-safe; calls block.
+ */
+public record DisasterCheck(
+        Sites sites, SiteChanges changes, ClusterBackups backups, KeyValueCache shared) {
+
+    /** Returns the report with the verdicts and findings of sites and backups. None is an error. */
+    ResilienceReport extend(ResilienceReport report) {
+        List<Finding> findings = new ArrayList<>(report.findings());
+        SiteLoss loss = SiteLoss.UNKNOWN;
+        boolean isAutomatic = false;
+        try {
+            SiteCheck check = readSites();
+            loss = check.loss();
+            isAutomatic = check.failsOverAutomatically();
+            findings.addAll(check.findings());
+        } catch (ManagementException e) {
+            findings.add(Kind.SITES_UNKNOWN.of("", List.of(e.getMessage())));
+        }
+        BackupState backup = BackupState.UNKNOWN;
+        try {
+            BackupCheck check =
+                    new BackupCheck(
+                            backups.status(),
+                            Setting.BACKUP_HOURS.numberIn(shared.current()),
+                            System.currentTimeMillis());
+            // Without a controller, a group that has no backup may be missing from the list.
+            boolean knowsGroups = findings.stream().noneMatch(each -> each.kind() == Kind.NO_CONTROLLER);
+            backup = knowsGroups ? check.state() : BackupState.UNKNOWN;
+            findings.addAll(check.findings());
+        } catch (ManagementException e) {
+            findings.add(Kind.BACKUPS_UNKNOWN.of("", List.of(e.getMessage())));
+        }
+        findings.sort(Comparator.comparing(Finding::severity));
+        return new ResilienceReport(
+                report.passed(),
+                report.survivesNodeLoss(),
+                report.survivesZoneLoss(),
+                report.nodes(),
+                report.zones(),
+                findings,
+                loss == SiteLoss.NONE && isAutomatic,
+                loss,
+                isAutomatic,
+                backup);
+    }
+
+    private SiteCheck readSites() {
+        SiteOverview overview = changes.overview();
+        return overview.state() == SiteOverview.State.PAIRED
+                ? new SiteCheck(overview, sites.status(), sites.nodes(), changes.gaps())
+                : new SiteCheck(overview, List.of(), List.of(), List.of());
+    }
+}
