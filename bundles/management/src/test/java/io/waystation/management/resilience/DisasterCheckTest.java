@@ -114,7 +114,7 @@ final class DisasterCheckTest {
     }
 
     private static Sites.Link link(String state, String mode, String inForce, String loss) {
-        return new Sites.Link("g1", "a", "b", 1, state, 0, 0, 0, "", mode, inForce, loss, 0, "");
+        return new Sites.Link("g1", "a", "b", 1, state, 0, 0, 0, "", mode, inForce, loss, 0, "", 0, 0, 0);
     }
 
     private static String kinds(List<Finding> findings) {

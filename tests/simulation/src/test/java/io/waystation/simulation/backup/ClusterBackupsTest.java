@@ -118,8 +118,10 @@ final class ClusterBackupsTest {
                     send(1, 1);
                     return names.stream().allMatch(name -> sealedSegment(name).isPresent());
                 });
+        assertEquals("MISSING", admin.get("/cluster/check").path("backups").asText());
         schedule(target, 60);
         assertEquals("DONE", awaitRun(1).path("state").asText());
+        assertEquals("RECENT", admin.get("/cluster/check").path("backups").asText());
         String source = onlyBackup().groups().getFirst().node();
         assertNotEquals(master().orElseThrow(), source);
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -40,6 +41,7 @@ final class GuidedPairingTest {
     void refusedTokensChangeNothingAndNeitherWitnessNorNewKeyStopsWrites() throws Exception {
         nodes.startStandalone("a1", "b1", "c1", "w1");
         nodes.await("a send", () -> nodes.accepts("a1"));
+        assertEquals("SINGLE_SITE", check("a1").path("siteLoss").asText());
         assertRefused("different names", () -> nodes.invite(Map.of("mirror", "a")));
         assertRefused("dr.mode", () -> nodes.invite(Map.of("mode", "fast")));
 
@@ -81,7 +83,12 @@ final class GuidedPairingTest {
         assertEquals("sync", nodes.overview("b1").at("/groups/0/mode").asText());
         assertFalse(nodes.configuration("a1").isTakeoverSuspended());
         assertTrue(nodes.accepts("a1"));
+        nodes.await("the check of the sites", () -> check("b1").path("survivesSiteLoss").asBoolean());
         assertRefused("already paired", () -> nodes.invite(Map.of()));
+    }
+
+    private JsonNode check(String node) {
+        return nodes.api(node).get("/cluster/check");
     }
 
     @Test
