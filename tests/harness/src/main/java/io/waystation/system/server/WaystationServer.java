@@ -1,5 +1,6 @@
 package io.waystation.system.server;
 
+import java.util.Objects;
 import io.waystation.drill.cluster.FreePorts;
 import io.waystation.system.server.ServerProcess.Launch;
 
@@ -30,7 +31,7 @@ final class WaystationServer implements MessageServer {
 
     private static final Pattern READY =
             Pattern.compile(
-                    "^READY node=\\S+ nameserver=\\S+:\\d+ broker=(?<group>[^@\\s]+)@\\S+:\\d+");
+                    "^READY node=\\S+ nameserver=\\S+:\\d+( broker=(?<group>[^@\\s]+)@\\S+:\\d+)?");
 
     /**
      * Extends the shutdown timeout (in seconds), so that a slow disk does not fail a graceful stop.
@@ -64,7 +65,8 @@ final class WaystationServer implements MessageServer {
         ServerProcess started = ServerProcess.start(launch());
         process = started;
         Matcher ready = started.awaitReady(START_TIMEOUT);
-        group = ready.group("group");
+        // A witness runs no broker.
+        group = Objects.requireNonNullElse(ready.group("group"), "");
     }
 
     @Override
