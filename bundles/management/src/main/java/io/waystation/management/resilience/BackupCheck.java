@@ -29,7 +29,9 @@ record BackupCheck(ClusterBackupStatus status, long hoursMax, long nowMs) {
     }
 
     List<Finding> findings() {
-        return Stream.concat(Kind.BACKUP_MISSING.ifAny("", missing()), Kind.BACKUP_OLD.ifAny("", old())).toList();
+        return Stream.concat(
+                        Kind.BACKUP_MISSING.ifAny("", missing()), Kind.BACKUP_OLD.ifAny("", old()))
+                .toList();
     }
 
     private List<String> missing() {
@@ -52,6 +54,9 @@ record BackupCheck(ClusterBackupStatus status, long hoursMax, long nowMs) {
     }
 
     private List<String> groups(LongPredicate taken) {
-        return status.groups().stream().filter(group -> taken.test(group.takenMs())).map(VerifiedGroup::group).toList();
+        return status.groups().stream()
+                .filter(group -> taken.test(group.takenMs()))
+                .map(VerifiedGroup::group)
+                .toList();
     }
 }

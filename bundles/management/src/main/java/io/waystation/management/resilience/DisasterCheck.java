@@ -43,7 +43,8 @@ public record DisasterCheck(
                             Setting.BACKUP_HOURS.numberIn(shared.current()),
                             System.currentTimeMillis());
             // Without a controller, a group that has no backup may be missing from the list.
-            boolean knowsGroups = findings.stream().noneMatch(each -> each.kind() == Kind.NO_CONTROLLER);
+            boolean knowsGroups =
+                    findings.stream().noneMatch(each -> each.kind() == Kind.NO_CONTROLLER);
             backup = knowsGroups ? check.state() : BackupState.UNKNOWN;
             findings.addAll(check.findings());
         } catch (ManagementException e) {

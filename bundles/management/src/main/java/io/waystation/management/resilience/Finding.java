@@ -88,18 +88,43 @@ public record Finding(
                         + " broker-group move-port {0}"),
         ALARM(Severity.ERROR, "Active alarm: {1}."),
         ADVISORY_ALARM(Severity.WARNING, "Active alarm: {1}."),
-        SITE_PAIRING(Severity.WARNING, "The pairing waits for its token to be entered at site {1}."),
-        SITE_NODE_UNREACHABLE(Severity.WARNING, "The link does not reach these nodes: {1}. An automatic failover needs the witness and a majority of the mirror''s nodes."),
-        SITE_MIRROR_DOWN(Severity.WARNING, "The mirror of group {0} does not follow ({1}). See ''waystation dr status''."),
-        SITE_NOT_SYNCHRONOUS(Severity.WARNING, "Group {0} is configured as synchronous, but a site failover now can lose messages."),
+        SITE_PAIRING(
+                Severity.WARNING, "The pairing waits for its token to be entered at site {1}."),
+        SITE_NODE_UNREACHABLE(
+                Severity.WARNING,
+                "The link does not reach these nodes: {1}. An automatic failover needs the witness"
+                        + " and a majority of the mirror''s nodes."),
+        SITE_MIRROR_DOWN(
+                Severity.WARNING,
+                "The mirror of group {0} does not follow ({1}). See ''waystation dr status''."),
+        SITE_NOT_SYNCHRONOUS(
+                Severity.WARNING,
+                "Group {0} is configured as synchronous, but a site failover now can lose"
+                        + " messages."),
         SITE_GAP(Severity.WARNING, "{1}"),
         SITES_UNKNOWN(Severity.WARNING, "The state of the sites is unknown: {1}"),
-        SITE_LOSES_MESSAGES(Severity.INFO, "As configured, group {0} is mirrored asynchronously, and can lose its newest messages with site {1}. To prevent that, run ''waystation dr set mode=sync --group {0}''."),
-        SITE_NOT_MIRRORED(Severity.INFO, "As configured, group {0} is not mirrored, and is lost with this site."),
-        SITE_PAUSES_WRITES(Severity.INFO, "As configured, group {0} refuses writes while its mirror is lost."),
-        SITE_FAILOVER_MANUAL(Severity.INFO, "Without a witness, a site failover needs an operator. To add one, run ''waystation dr set witness=HOST''."),
-        BACKUP_MISSING(Severity.WARNING, "These groups have no verified cluster backup: {1}. Set a backup schedule; backups of single nodes are not counted."),
-        BACKUP_OLD(Severity.WARNING, "The newest verified cluster backup of these groups is too old: {1}. See the backup history for the cause."),
+        SITE_LOSES_MESSAGES(
+                Severity.INFO,
+                "As configured, group {0} is mirrored asynchronously, and can lose its newest"
+                    + " messages with site {1}. To prevent that, run ''waystation dr set mode=sync"
+                    + " --group {0}''."),
+        SITE_NOT_MIRRORED(
+                Severity.INFO,
+                "As configured, group {0} is not mirrored, and is lost with this site."),
+        SITE_PAUSES_WRITES(
+                Severity.INFO, "As configured, group {0} refuses writes while its mirror is lost."),
+        SITE_FAILOVER_MANUAL(
+                Severity.INFO,
+                "Without a witness, a site failover needs an operator. To add one, run ''waystation"
+                        + " dr set witness=HOST''."),
+        BACKUP_MISSING(
+                Severity.WARNING,
+                "These groups have no verified cluster backup: {1}. Set a backup schedule; backups"
+                        + " of single nodes are not counted."),
+        BACKUP_OLD(
+                Severity.WARNING,
+                "The newest verified cluster backup of these groups is too old: {1}. See the backup"
+                        + " history for the cause."),
         BACKUPS_UNKNOWN(Severity.WARNING, "The state of the backups is unknown: {1}");
 
         private final Severity severity;

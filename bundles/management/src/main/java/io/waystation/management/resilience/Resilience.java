@@ -41,7 +41,8 @@ public final class Resilience {
             ActionContext context,
             LayoutReader reader,
             ClusterConfiguration configuration,
-            Nodes nodes, DisasterCheck disasters) {
+            Nodes nodes,
+            DisasterCheck disasters) {
         this.context = context;
         this.reader = reader;
         this.configuration = configuration;
@@ -52,7 +53,9 @@ public final class Resilience {
     @Endpoint(
             route = "GET /cluster/check",
             action = "SEE_NODES",
-            summary = "Checks whether the cluster survives the loss of a node, a zone and a site, and has recent backups")
+            summary =
+                    "Checks whether the cluster survives the loss of a node, a zone and a site, and"
+                            + " has recent backups")
     public ResilienceReport check() {
         return context.read(Nodes.SEE_NODES, () -> disasters.extend(report()));
     }

@@ -61,6 +61,16 @@ public record ResilienceReport(
             int nodes,
             List<String> zones,
             List<Finding> findings) {
-        this(passed, survivesNodeLoss, survivesZoneLoss, nodes, zones, findings, false, SiteLoss.NOT_CHECKED, false, BackupState.NOT_CHECKED);
+        this(
+                passed,
+                survivesNodeLoss,
+                survivesZoneLoss,
+                nodes,
+                zones,
+                findings,
+                false,
+                SiteLoss.NOT_CHECKED,
+                false,
+                BackupState.NOT_CHECKED);
     }
 }

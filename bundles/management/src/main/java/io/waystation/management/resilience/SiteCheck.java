@@ -18,7 +18,10 @@ import java.util.stream.Stream;
  * @param gaps what has not followed at the other site, each with its remedy
  */
 record SiteCheck(
-        SiteOverview overview, List<Sites.Link> links, List<Sites.SiteNode> nodes, List<String> gaps) {
+        SiteOverview overview,
+        List<Sites.Link> links,
+        List<Sites.SiteNode> nodes,
+        List<String> gaps) {
     private static final String WITNESS = "witness";
 
     /** Returns the worst outcome among the broker groups. */
@@ -26,10 +29,7 @@ record SiteCheck(
         if (overview.state() != SiteOverview.State.PAIRED) {
             return SiteLoss.SINGLE_SITE;
         }
-        return groups().stream()
-                .map(this::loss)
-                .max(Enum::compareTo)
-                .orElse(SiteLoss.UNKNOWN);
+        return groups().stream().map(this::loss).max(Enum::compareTo).orElse(SiteLoss.UNKNOWN);
     }
 
     private SiteLoss loss(String group) {
@@ -56,7 +56,8 @@ record SiteCheck(
     }
 
     private boolean hasMajority(String site) {
-        List<Sites.SiteNode> members = nodes.stream().filter(node -> node.site().equals(site)).toList();
+        List<Sites.SiteNode> members =
+                nodes.stream().filter(node -> node.site().equals(site)).toList();
         return members.stream().filter(Sites.SiteNode::reachable).count() > members.size() / 2;
     }
 
@@ -83,7 +84,9 @@ record SiteCheck(
             finding(group).ifPresent(findings::add);
         }
         for (SiteOverview.Group group : overview.groups()) {
-            if (group.mirrored() && group.mode().equals("sync") && group.mirrorLoss().equals("refuse")) {
+            if (group.mirrored()
+                    && group.mode().equals("sync")
+                    && group.mirrorLoss().equals("refuse")) {
                 findings.add(Kind.SITE_PAUSES_WRITES.of(group.group(), List.of()));
             }
         }
@@ -94,21 +97,28 @@ record SiteCheck(
         Sites.Link link = link(group).orElse(null);
         if (link == null) {
             boolean isExcluded =
-                    overview.groups().stream().anyMatch(each -> each.group().equals(group) && !each.mirrored());
+                    overview.groups().stream()
+                            .anyMatch(each -> each.group().equals(group) && !each.mirrored());
             return Optional.of(
                     isExcluded
                             ? Kind.SITE_NOT_MIRRORED.of(group, List.of())
                             : Kind.SITE_MIRROR_DOWN.of(group, List.of("unlinked")));
         }
         if (!isFollowing(link)) {
-            return Optional.of(Kind.SITE_MIRROR_DOWN.of(group, List.of(link.state())).withDetail(link.detail()));
+            return Optional.of(
+                    Kind.SITE_MIRROR_DOWN
+                            .of(group, List.of(link.state()))
+                            .withDetail(link.detail()));
         }
         if (link.mode().equals("async")) {
             return Optional.of(Kind.SITE_LOSES_MESSAGES.of(group, List.of(link.primary())));
         }
         return loss(group) == SiteLoss.NONE
                 ? Optional.empty()
-                : Optional.of(Kind.SITE_NOT_SYNCHRONOUS.of(group, List.of()).withDetail(link.failoverDetail()));
+                : Optional.of(
+                        Kind.SITE_NOT_SYNCHRONOUS
+                                .of(group, List.of())
+                                .withDetail(link.failoverDetail()));
     }
 
     private static boolean isFollowing(Sites.Link link) {

@@ -1,6 +1,5 @@
 package io.waystation.management.service;
 
-import io.waystation.management.resilience.DisasterCheck;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
@@ -56,6 +55,7 @@ import io.waystation.management.plugin.PluginPanels;
 import io.waystation.management.plugin.Plugins;
 import io.waystation.management.quarantine.QuarantineAgent;
 import io.waystation.management.quarantine.Quarantines;
+import io.waystation.management.resilience.DisasterCheck;
 import io.waystation.management.resilience.LayoutReader;
 import io.waystation.management.resilience.Resilience;
 import io.waystation.management.restore.RestoreAgent;
@@ -185,7 +185,13 @@ public final class Operator {
                         parts.localSite(),
                         () -> brokerGroups.list().stream().map(BrokerGroup::name).toList());
         siteChanges = new SiteChanges(context, parts.localSite());
-        resilience = new Resilience(context, layouts, configuration, nodes, new DisasterCheck(sites, siteChanges, clusterBackups, parts.shared()));
+        resilience =
+                new Resilience(
+                        context,
+                        layouts,
+                        configuration,
+                        nodes,
+                        new DisasterCheck(sites, siteChanges, clusterBackups, parts.shared()));
         topics = new Topics(context, cluster, reader, zones);
         groups = new ConsumerGroups(context, cluster);
         messages = new Messages(context, cluster);

@@ -24,10 +24,22 @@ import java.util.TreeMap;
  * nothing; the preview lists the same preconditions. Thread-safe; methods block.
  */
 public final class SiteChanges {
-    public static final Action CHANGE_SITES = Action.of("CHANGE_SITES", Role.ADMINISTRATOR).previewedBy(Role.VIEWER).allowedForLocalUser();
-    public static final Action ROTATE_LINK_KEY = Action.of("ROTATE_LINK_KEY", Role.ADMINISTRATOR).previewedBy(Role.VIEWER).allowedForLocalUser();
-    public static final Action UNPAIR_SITES = Action.of("UNPAIR_SITES", Role.ADMINISTRATOR).previewedBy(Role.VIEWER).allowedForLocalUser();
-    public static final Action CONTINUE_ALONE = Action.of("CONTINUE_ALONE", Role.ADMINISTRATOR).previewedBy(Role.VIEWER).allowedForLocalUser();
+    public static final Action CHANGE_SITES =
+            Action.of("CHANGE_SITES", Role.ADMINISTRATOR)
+                    .previewedBy(Role.VIEWER)
+                    .allowedForLocalUser();
+    public static final Action ROTATE_LINK_KEY =
+            Action.of("ROTATE_LINK_KEY", Role.ADMINISTRATOR)
+                    .previewedBy(Role.VIEWER)
+                    .allowedForLocalUser();
+    public static final Action UNPAIR_SITES =
+            Action.of("UNPAIR_SITES", Role.ADMINISTRATOR)
+                    .previewedBy(Role.VIEWER)
+                    .allowedForLocalUser();
+    public static final Action CONTINUE_ALONE =
+            Action.of("CONTINUE_ALONE", Role.ADMINISTRATOR)
+                    .previewedBy(Role.VIEWER)
+                    .allowedForLocalUser();
 
     private final ActionContext context;
     private final LocalSite local;

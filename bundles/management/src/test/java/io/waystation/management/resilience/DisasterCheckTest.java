@@ -24,7 +24,8 @@ import java.util.stream.Stream;
 final class DisasterCheckTest {
     private static final long HOUR_MS = 3_600_000;
     private static final long NOW_MS = 1_000 * HOUR_MS;
-    private static final SiteOverview.Group G1 = new SiteOverview.Group("g1", true, "sync", "continue");
+    private static final SiteOverview.Group G1 =
+            new SiteOverview.Group("g1", true, "sync", "continue");
     private static final Sites.Link LOSSLESS = link("mirroring", "sync", "sync", "none");
 
     @ParameterizedTest
@@ -38,7 +39,13 @@ final class DisasterCheckTest {
         "disconnected, sync, sync, none, UNPROTECTED, SITE_MIRROR_DOWN",
         "seeding, async, async, some, UNPROTECTED, SITE_MIRROR_DOWN",
     })
-    void onlyAFollowingSynchronousMirrorIsLossless(String state, String mode, String inForce, String loss, SiteLoss expected, String findings) {
+    void onlyAFollowingSynchronousMirrorIsLossless(
+            String state,
+            String mode,
+            String inForce,
+            String loss,
+            SiteLoss expected,
+            String findings) {
         SiteCheck check = check(paired("", G1), link(state, mode, inForce, loss), "a b witness");
         assertEquals(expected, check.loss());
         assertEquals(findings, kinds(check.findings()));
@@ -61,7 +68,8 @@ final class DisasterCheckTest {
         "a b !witness, false, SITE_NODE_UNREACHABLE",
         "a b, false, SITE_FAILOVER_MANUAL",
     })
-    void automaticFailoverNeedsTheWitnessAndAMajority(String nodes, boolean expected, String findings) {
+    void automaticFailoverNeedsTheWitnessAndAMajority(
+            String nodes, boolean expected, String findings) {
         SiteCheck check = check(paired("", G1), LOSSLESS, nodes);
         assertEquals(expected, check.failsOverAutomatically());
         assertEquals(findings, kinds(check.findings()));
@@ -69,12 +77,19 @@ final class DisasterCheckTest {
 
     @Test
     void aChangeInProgressSuspendsAutomaticFailover() {
-        assertFalse(check(paired("witness=w", G1), LOSSLESS, "a b witness").failsOverAutomatically());
+        assertFalse(
+                check(paired("witness=w", G1), LOSSLESS, "a b witness").failsOverAutomatically());
     }
 
     @ParameterizedTest
-    @CsvSource({"0, 11, RECENT, ''", "0, 13, OLD, BACKUP_OLD", "3, 4, OLD, BACKUP_OLD", "48, 13, RECENT, ''"})
-    void aBackupIsOldAfterTheMaximumAgeOrTwoIntervals(long hoursMax, long ageHours, BackupState expected, String findings) {
+    @CsvSource({
+        "0, 11, RECENT, ''",
+        "0, 13, OLD, BACKUP_OLD",
+        "3, 4, OLD, BACKUP_OLD",
+        "48, 13, RECENT, ''"
+    })
+    void aBackupIsOldAfterTheMaximumAgeOrTwoIntervals(
+            long hoursMax, long ageHours, BackupState expected, String findings) {
         BackupCheck check = backups(hoursMax, NOW_MS - ageHours * HOUR_MS);
         assertEquals(expected, check.state());
         assertEquals(findings, kinds(check.findings()));
@@ -92,7 +107,9 @@ final class DisasterCheckTest {
                 new ClusterBackupStatus(
                         new ClusterBackupStatus.Settings("/backups", "", "", "", "", false, 360, 7),
                         0,
-                        List.of(new VerifiedGroup("g1", NOW_MS, "n1", 1), new VerifiedGroup("g2", secondTakenMs, "n1", 1)),
+                        List.of(
+                                new VerifiedGroup("g1", NOW_MS, "n1", 1),
+                                new VerifiedGroup("g2", secondTakenMs, "n1", 1)),
                         List.of()),
                 hoursMax,
                 NOW_MS);
@@ -104,20 +121,32 @@ final class DisasterCheckTest {
                 overview,
                 List.of(link),
                 Stream.of(nodes.split(" "))
-                        .map(node -> new Sites.SiteNode(node.replace("!", ""), "host:1", "n", "z", !node.startsWith("!"), List.of()))
+                        .map(
+                                node ->
+                                        new Sites.SiteNode(
+                                                node.replace("!", ""),
+                                                "host:1",
+                                                "n",
+                                                "z",
+                                                !node.startsWith("!"),
+                                                List.of()))
                         .toList(),
                 List.of());
     }
 
     private static SiteOverview paired(String change, SiteOverview.Group... groups) {
-        return new SiteOverview(SiteOverview.State.PAIRED, "a", "b", Map.of(), List.of(groups), change, "", false);
+        return new SiteOverview(
+                SiteOverview.State.PAIRED, "a", "b", Map.of(), List.of(groups), change, "", false);
     }
 
     private static Sites.Link link(String state, String mode, String inForce, String loss) {
-        return new Sites.Link("g1", "a", "b", 1, state, 0, 0, 0, "", mode, inForce, loss, 0, "", 0, 0, 0);
+        return new Sites.Link(
+                "g1", "a", "b", 1, state, 0, 0, 0, "", mode, inForce, loss, 0, "", 0, 0, 0);
     }
 
     private static String kinds(List<Finding> findings) {
-        return findings.stream().map(finding -> finding.kind().name()).collect(Collectors.joining(" "));
+        return findings.stream()
+                .map(finding -> finding.kind().name())
+                .collect(Collectors.joining(" "));
     }
 }

@@ -1,6 +1,5 @@
 package io.waystation.system.server;
 
-import java.util.Objects;
 import io.waystation.drill.cluster.FreePorts;
 import io.waystation.system.server.ServerProcess.Launch;
 
@@ -14,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -83,7 +84,8 @@ final class GuidedPairingTest {
         assertEquals("sync", nodes.overview("b1").at("/groups/0/mode").asText());
         assertFalse(nodes.configuration("a1").isTakeoverSuspended());
         assertTrue(nodes.accepts("a1"));
-        nodes.await("the check of the sites", () -> check("b1").path("survivesSiteLoss").asBoolean());
+        nodes.await(
+                "the check of the sites", () -> check("b1").path("survivesSiteLoss").asBoolean());
         assertRefused("already paired", () -> nodes.invite(Map.of()));
     }
 

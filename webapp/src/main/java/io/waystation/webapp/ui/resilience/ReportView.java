@@ -1,7 +1,5 @@
 package io.waystation.webapp.ui.resilience;
 
-import io.waystation.management.resilience.ResilienceReport.SiteLoss;
-import io.waystation.management.resilience.ResilienceReport.BackupState;
 import com.vaadin.flow.component.details.Details;
 import com.vaadin.flow.component.html.ListItem;
 import com.vaadin.flow.component.html.Span;
@@ -11,6 +9,8 @@ import com.vaadin.flow.component.orderedlayout.HorizontalLayout;
 
 import io.waystation.management.resilience.Finding;
 import io.waystation.management.resilience.ResilienceReport;
+import io.waystation.management.resilience.ResilienceReport.BackupState;
+import io.waystation.management.resilience.ResilienceReport.SiteLoss;
 import io.waystation.webapp.ui.Status;
 
 /**

@@ -101,6 +101,9 @@ public final class ResiliencePanel extends HorizontalLayout {
                         && result.nodes() > 1
                         && result.findings().stream()
                                 .map(Finding::kind)
- .anyMatch(kind -> kind != Finding.Kind.SINGLE_ZONE && !kind.concernsDisasters()));
+                                .anyMatch(
+                                        kind ->
+                                                kind != Finding.Kind.SINGLE_ZONE
+                                                        && !kind.concernsDisasters()));
     }
 }

@@ -55,7 +55,11 @@ final class LinkLabels {
     /** Returns the mirror's lag, or the progress of its seeding. */
     static String lag(Link link) {
         if (link.state().equals("seeding") && link.seedingTotalBytes() > 0) {
-            return text("seedingValue", Formats.bytes(link.seedingReusedBytes()), Formats.bytes(link.seedingTransferredBytes()), Formats.bytes(link.seedingTotalBytes()));
+            return text(
+                    "seedingValue",
+                    Formats.bytes(link.seedingReusedBytes()),
+                    Formats.bytes(link.seedingTransferredBytes()),
+                    Formats.bytes(link.seedingTotalBytes()));
         }
         return link.lagBytes() < 0
                 ? text("lagUnknown")

@@ -14,9 +14,11 @@ import java.io.PrintWriter;
 @Command(
         name = "check",
         description = {
-            "Checks whether the cluster survives the loss of any node, of any zone and of a site, and whether it has recent backups.",
-            "Exit code 1: it does not survive the loss of a node or zone, a node or voter is down, or an alarm reports a fault. A"
-                    + " single zone, a single site or a missing backup is not a failure."
+            "Checks whether the cluster survives the loss of any node, of any zone and of a site,"
+                    + " and whether it has recent backups.",
+            "Exit code 1: it does not survive the loss of a node or zone, a node or voter is down,"
+                + " or an alarm reports a fault. A single zone, a single site or a missing backup"
+                + " is not a failure."
         })
 final class CheckCommand extends ConsoleCommand {
     @Override
@@ -50,8 +52,13 @@ final class CheckCommand extends ConsoleCommand {
         String failover = report.path("automaticSiteFailover").asBoolean() ? "automatic" : "manual";
         String verdict =
                 switch (report.path("siteLoss").asText()) {
-                    case "NONE" -> yesOrNo(report.path("survivesSiteLoss")) + " (no message is lost; failover is " + failover + ")";
-                    case "NEWEST_MESSAGES" -> "no (the newest messages can be lost; failover is " + failover + ")";
+                    case "NONE" ->
+                            yesOrNo(report.path("survivesSiteLoss"))
+                                    + " (no message is lost; failover is "
+                                    + failover
+                                    + ")";
+                    case "NEWEST_MESSAGES" ->
+                            "no (the newest messages can be lost; failover is " + failover + ")";
                     case "UNPROTECTED" -> "no (a group has no current mirror)";
                     case "SINGLE_SITE" -> "no (there is no second site)";
                     case "UNKNOWN" -> "unknown";
