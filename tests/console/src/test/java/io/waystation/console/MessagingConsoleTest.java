@@ -396,7 +396,8 @@ final class MessagingConsoleTest {
         browser.click("#restore-backup");
         browser.type("#target-location", backup.toString());
         browser.click("#list-backups");
-        browser.click("#preview-restore");
+        browser.seeText("#restore-choice", "groups: 1");
+        browser.click("#submit");
         browser.seeText("#preview", "with all messages that came after the backup");
         browser.click("#submit");
         browser.seeNotification("Type DefaultCluster to confirm it");

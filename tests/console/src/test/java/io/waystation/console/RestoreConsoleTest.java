@@ -48,7 +48,7 @@ final class RestoreConsoleTest {
                 ConsoleNode.setUp(browser, fresh.home("n1"));
                 chooseBackup(browser, s3);
 
-                browser.click("#preview-restore");
+                browser.click("#submit");
                 browser.seeText("#preview", "g2");
                 browser.seeText("#preview", "move to the quarantine");
                 browser.picture("restore-preview");
@@ -113,7 +113,7 @@ final class RestoreConsoleTest {
         browser.type("#target-passphrase", PASSPHRASE);
         browser.click("#list-backups");
         browser.seeText("#restore-choice", "groups: 2");
-        browser.tallPicture("restore");
+        browser.picture("restore");
     }
 
     private static void assertReceives(Path home, String body) {

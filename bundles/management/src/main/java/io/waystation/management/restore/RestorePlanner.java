@@ -202,6 +202,10 @@ final class RestorePlanner {
             obstacles.add(
                     "This node backup lacks the groups %s. Use a cluster backup, or 'waystation backup restore --with'"
                             .formatted(String.join(", ", missing)));
+        } else if (!missing.isEmpty()) {
+            notes.add(
+                    "The backup lacks the groups %s, so they do not exist afterwards"
+                            .formatted(String.join(", ", missing)));
         }
         NodeCondition own = conditions.get(node.self());
         if (groups.isEmpty()) {

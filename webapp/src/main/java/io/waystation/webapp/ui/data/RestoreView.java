@@ -8,6 +8,8 @@ import com.vaadin.flow.component.orderedlayout.VerticalLayout;
 import com.vaadin.flow.component.select.Select;
 import com.vaadin.flow.router.Route;
 
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.backup.Backups;
 import io.waystation.management.backup.repository.BackupTarget;
 import io.waystation.management.restore.AvailableBackup;
@@ -20,6 +22,7 @@ import io.waystation.management.service.Operator;
 import io.waystation.webapp.ui.CurrentUser;
 import io.waystation.webapp.ui.DataGrid;
 import io.waystation.webapp.ui.ErrorMessages;
+import io.waystation.webapp.ui.Form;
 import io.waystation.webapp.ui.Formats;
 import io.waystation.webapp.ui.LiveView;
 import io.waystation.webapp.ui.MainLayout;
@@ -30,6 +33,8 @@ import io.waystation.webapp.ui.Status;
 import io.waystation.webapp.ui.TimeField;
 
 import org.jspecify.annotations.Nullable;
+
+import java.util.List;
 
 /** Restores the cluster from a backup, and shows the progress or outcome of the latest restore. */
 @Route(value = RestoreView.PATH, layout = MainLayout.class)
@@ -47,16 +52,12 @@ public final class RestoreView extends LiveView<RestoreStatus> {
     private final Checkbox scheduled = new Checkbox();
     private final TargetFields target = new TargetFields();
     private final Div unreadable = new Div();
-    private final Select<AvailableBackup> backup = new Select<>();
-    private final TimeField until = new TimeField("restore-until", "restore.until");
-    private final Checkbox keepAccounts = new Checkbox(getTranslation("restore.keepAccounts"));
-    private final VerticalLayout choice = new VerticalLayout();
     private final Panel source;
     private boolean isAwaitingRestart;
 
     public RestoreView() {
         super("restore.title");
-        setHeight(null);
+
         state.setId("restore-state");
         unreadable.setId("restore-unreadable");
         progress.setId("restore-nodes");
@@ -66,15 +67,14 @@ public final class RestoreView extends LiveView<RestoreStatus> {
         progress.text("restore.progress", node -> node.percent() + " %");
         progress.text("backups.failure", node -> ErrorMessages.translate(node.detail()));
         cancel = action(Backups.RESTORE_BACKUP, "cancel-restore", this::cancel);
-        configureChoice();
+        configureTarget();
         VerticalLayout form =
                 new VerticalLayout(
                         new Paragraph(getTranslation("restore.help")),
                         scheduled,
                         target,
                         button("list-backups", this::list),
-                        unreadable,
-                        choice);
+                        unreadable);
         form.setPadding(false);
         form.setMaxWidth("44rem");
         source = new Panel(getTranslation("restore.source"), form);
@@ -83,7 +83,7 @@ public final class RestoreView extends LiveView<RestoreStatus> {
         add(latest, source);
     }
 
-    private void configureChoice() {
+    private void configureTarget() {
         String location =
                 CurrentUser.operatorOrNull() == null
                         ? ""
@@ -91,16 +91,35 @@ public final class RestoreView extends LiveView<RestoreStatus> {
         scheduled.setId("restore-scheduled");
         scheduled.setLabel(getTranslation("restore.scheduled", location));
         scheduled.setVisible(!location.isEmpty());
-        scheduled.addValueChangeListener(
-                event -> {
-                    target.setVisible(!event.getValue());
-                    choice.setVisible(false);
-                });
+        scheduled.addValueChangeListener(event -> target.setVisible(!event.getValue()));
         scheduled.setValue(!location.isEmpty());
         target.setWidthFull();
+    }
+
+    private void list() {
+        unreadable.removeAll();
+        attemptIn(
+                target,
+                () -> {
+                    BackupTarget chosen = scheduled.getValue() ? null : target.target();
+                    AvailableBackup.Listing listing = operator().restores().backups(chosen);
+                    listing.unreadable()
+                            .forEach(
+                                    line ->
+                                            unreadable.add(
+                                                    new Paragraph(ErrorMessages.translate(line))));
+                    if (listing.backups().isEmpty()) {
+                        unreadable.add(new Paragraph(getTranslation("restore.none")));
+                    } else {
+                        choose(chosen, listing.backups());
+                    }
+                });
+    }
+
+    private void choose(@Nullable BackupTarget chosen, List<AvailableBackup> backups) {
+        Select<AvailableBackup> backup = new Select<>();
         backup.setId("restore-choice");
         backup.setLabel(getTranslation("restore.backup"));
-        backup.setWidthFull();
         backup.setItemLabelGenerator(
                 each ->
                         getTranslation(
@@ -112,48 +131,33 @@ public final class RestoreView extends LiveView<RestoreStatus> {
                                                 .mapToLong(AvailableBackup.Copy::bytes)
                                                 .sum()),
                                 each.series()));
+        backup.setItems(backups);
+        backup.setValue(backups.getFirst());
+        TimeField until = new TimeField("restore-until", "restore.until");
         until.setHelperText(getTranslation("restore.untilHelp"));
+        Checkbox keepAccounts = new Checkbox(getTranslation("restore.keepAccounts"));
         keepAccounts.setId("restore-keep-accounts");
-        choice.add(backup, until, keepAccounts, button("preview-restore", this::preview));
-        choice.setPadding(false);
-        choice.setVisible(false);
+        new Form(this, getTranslation("restore.source"))
+                .wide()
+                .with(backup, until, keepAccounts)
+                .open(
+                        "button.preview",
+                        () -> {
+                            // A half-entered time would otherwise count as no time.
+                            if (until.isInvalid()) {
+                                throw new ManagementException(
+                                        Reason.INVALID, getTranslation("field.time"));
+                            }
+                            preview(
+                                    new Restores.Request(
+                                            chosen,
+                                            backup.getValue().id(),
+                                            until.epochMs(),
+                                            keepAccounts.getValue()));
+                        });
     }
 
-    private @Nullable BackupTarget target() {
-        return scheduled.getValue() ? null : target.target();
-    }
-
-    private void list() {
-        choice.setVisible(false);
-        unreadable.removeAll();
-        attemptIn(
-                target,
-                () -> {
-                    AvailableBackup.Listing listing = operator().restores().backups(target());
-                    listing.unreadable()
-                            .forEach(
-                                    line ->
-                                            unreadable.add(
-                                                    new Paragraph(ErrorMessages.translate(line))));
-                    if (listing.backups().isEmpty()) {
-                        unreadable.add(new Paragraph(getTranslation("restore.none")));
-                    } else {
-                        backup.setItems(listing.backups());
-                        backup.setValue(listing.backups().getFirst());
-                        choice.setVisible(true);
-                    }
-                });
-    }
-
-    private void preview() {
-        // A half-entered time would otherwise count as no time.
-        if (until.isInvalid()) {
-            showInfo(getTranslation("field.time"));
-            return;
-        }
-        Restores.Request request =
-                new Restores.Request(
-                        target(), backup.getValue().id(), until.epochMs(), keepAccounts.getValue());
+    private void preview(Restores.Request request) {
         RestoreDialog.open(
                 this,
                 operator().restores().preview(request),
