@@ -54,6 +54,10 @@ record FailoverPreviews(LinkOptions options, Topology topology) {
     }
 
     private String warning(String other) {
+        if (options.configuration().isTakeoverSuspended()) {
+            return " Make sure that site %s is down: during a change of the sites, it may accept writes without this site's witness."
+                    .formatted(other);
+        }
         return options.witness() != null
                 ? ""
                 : " Make sure that site %s is down: without a witness, both sites accept writes while it runs behind a cut link, also for groups that are created meanwhile."

@@ -205,7 +205,9 @@ final class LossEstimates {
     }
 
     private boolean isProvenByVoters(SiteStatus mirror) {
-        return masters.stream().allMatch(master -> master.node().hasWitness())
+        // During a change, the primary can be one step ahead and use another witness or none.
+        return !options.configuration().isTakeoverSuspended()
+                && masters.stream().allMatch(master -> master.node().hasWitness())
                 && !isContradicted(mirror)
                 && votesFor(LinkOptions.WITNESS, mirror) == 1
                 && votesFor(mirrorSite, mirror) >= majority(mirrorSite);
@@ -237,6 +239,10 @@ final class LossEstimates {
         if (options.witness() == null) {
             return "The mirror has every acknowledged write unless the primary has continued"
                     + " without it. Without a witness, only the primary knows.";
+        }
+        if (options.configuration().isTakeoverSuspended()) {
+            return "A change of the sites has not ended, so a failover is not automatic, and the"
+                    + " primary may have continued without telling the witness.";
         }
         boolean isBehind =
                 isContradicted(mirror)

@@ -143,6 +143,27 @@ class SynchronousLinkTest {
     }
 
     @Test
+    void theVotesProveNothingWhileTheWitnessIsChanged() throws Exception {
+        try (TwoSites sites = start("single", "continue", true)) {
+            sites.a.configure(site -> site.withTakeoverSuspended(true));
+            sites.b.configure(site -> site.withTakeoverSuspended(true));
+            sites.cut("a", "w");
+            sites.cut("a", "b");
+            // Only the primary has reached the change's next step.
+            sites.a.configure("witness", "");
+            sites.a.send("alone", 5);
+            sites.a.stop();
+
+            sites.await("the loss", () -> sites.b.state().state().equals("disconnected"));
+            DisasterRecovery.Protection protection = sites.b.state().protection();
+            assertEquals("unknown", protection.loss());
+            assertTrue(protection.detail().contains("change of the sites"), protection.detail());
+            String preview = sites.b.link().previewFailover(LinkedSite.GROUP, "b").detail();
+            assertTrue(preview.contains("Make sure that site a is down"), preview);
+        }
+    }
+
+    @Test
     void aMirrorThatWasRolledBackDoesNotTakeOver() throws Exception {
         try (TwoSites sites = start("single", "refuse", true)) {
             sites.a.send("first", 5);
