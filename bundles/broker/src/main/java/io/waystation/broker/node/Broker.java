@@ -239,6 +239,10 @@ public final class Broker implements AutoCloseable {
         return engine;
     }
 
+    boolean hasRoute() {
+        return routes.isPublished();
+    }
+
     OpenReplica replica() {
         return new OpenReplica(
                 engine.site(),

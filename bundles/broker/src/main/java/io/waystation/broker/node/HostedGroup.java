@@ -162,6 +162,11 @@ public final class HostedGroup implements AutoCloseable {
         return Optional.ofNullable(broker).map(Broker::engine);
     }
 
+    /** Returns whether the open broker has a route in the name servers. Takes no lock. */
+    boolean hasRoute() {
+        return Optional.ofNullable(broker).filter(Broker::hasRoute).isPresent();
+    }
+
     /**
      * Registers a strategy with the current broker and all later ones; see {@link Broker#attach}.
      */

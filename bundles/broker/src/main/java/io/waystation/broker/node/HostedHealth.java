@@ -58,8 +58,9 @@ final class HostedHealth implements DiskUser, NodeAlarmSource {
     }
 
     /**
-     * Returns the alarms of the replicas that have stopped or that belong to a disaster-recovery
-     * mirror. Those replicas publish no routes, so the console cannot query them directly.
+     * Returns the alarms of the replicas that no route leads to, so that the console cannot query
+     * them: those that have stopped, belong to a mirror site, or have not served clients yet, such
+     * as a restarted primary without a site lease.
      */
     @Override
     public List<ReplicaAlarm> alarms() {
@@ -73,7 +74,11 @@ final class HostedHealth implements DiskUser, NodeAlarmSource {
             }
             hosted
                     .engine()
-                    .filter(engine -> stopReason != null || !engine.site().fence().isOwner())
+                    .filter(
+                            engine ->
+                                    stopReason != null
+                                            || !hosted.hasRoute()
+                                            || !engine.site().fence().isOwner())
                     .stream()
                     .flatMap(engine -> engine.alarms().list().stream())
                     .forEach(alarm -> alarms.add(ofGroup(group, alarm)));

@@ -27,6 +27,7 @@ public final class RoutePublisher {
     private final FloatingEndpoint floating;
     private Term term = Term.NONE;
     private boolean isMaster;
+    private volatile boolean isPublished;
 
     RoutePublisher(
             RouteRegistry registry,
@@ -59,6 +60,11 @@ public final class RoutePublisher {
                         publish(BrokerOptions.Replicas.MASTER_ID, floating.refresh());
                     }
                 });
+    }
+
+    /** Returns whether this replica has a route in the name servers. Thread-safe. */
+    boolean isPublished() {
+        return isPublished;
     }
 
     /** Releases the floating address. Thread-safe; blocks. */
@@ -132,6 +138,7 @@ public final class RoutePublisher {
     /** Withdraws this replica's route. */
     void withdraw() {
         isMaster = false;
+        isPublished = false;
         registry.withdraw(options.group(), options.node(), term);
     }
 
@@ -144,6 +151,7 @@ public final class RoutePublisher {
     }
 
     private void publish(long brokerId, String brokerAddress) {
+        isPublished = true;
         registry.publish(
                 new BrokerRoute(
                         options.cluster(),
