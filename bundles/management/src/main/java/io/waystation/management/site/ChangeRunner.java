@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Starts a change for an operator, and reports how far it has come. Thread-safe; methods block. */
 record ChangeRunner(LocalSite local, SiteExchange exchange) {
+    private static final String THIS_SITE = "this site";
     private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(45);
 
     /** Stores a proposal, and checks that no concurrent one has taken precedence. */
@@ -48,13 +49,17 @@ record ChangeRunner(LocalSite local, SiteExchange exchange) {
                             && !current.isSameAs(change)) {
                         throw conflict(current);
                     }
-                    if (current.kind() == SiteChange.Kind.UNPAIR && current.isDone()) {
-                        return "this site";
+                    if (isAboutToUnpair(current)) {
+                        return THIS_SITE;
                     }
                     return current.isDone() || !current.isSameAs(change) ? "" : waitingFor(view);
                 },
                 String::isEmpty,
                 TIMEOUT_NS);
+    }
+
+    private static boolean isAboutToUnpair(SiteChange change) {
+        return change.kind() == SiteChange.Kind.UNPAIR && change.isDone();
     }
 
     String waitingFor(SiteExchange.View view) {
@@ -112,6 +117,9 @@ record ChangeRunner(LocalSite local, SiteExchange exchange) {
             SiteExchange.View view = exchange.exchange();
             ledger = view.ledger();
             waitingFor = waitingFor(view);
+        }
+        if (ledger.state() == State.PAIRED && isAboutToUnpair(ledger.change())) {
+            waitingFor = THIS_SITE;
         }
         SiteConfiguration configuration = ledger.configuration();
         Map<String, String> settings = new TreeMap<>();
