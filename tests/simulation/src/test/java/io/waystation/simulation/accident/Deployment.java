@@ -5,7 +5,10 @@ import io.waystation.drill.cluster.SharedLinkKey;
 import io.waystation.drill.cluster.TcpRelay;
 import io.waystation.nameserver.LocalNameServer;
 import io.waystation.simulation.embedded.EmbeddedNode;
+import io.waystation.simulation.embedded.NodeApi;
 import io.waystation.simulation.embedded.Partitions;
+import io.waystation.spi.site.SiteConfiguration;
+import io.waystation.spi.site.SiteConfigurations;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -17,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -47,20 +51,26 @@ final class Deployment implements AutoCloseable {
 
     private enum Port {
         BROKER,
+        SECOND_GROUP,
         TRANSPORT,
         LINK
     }
 
+    /** The start of a {@link Link} that both sites use. */
+    private static final String ANY_SITE = "*";
+
+    /** The route from a node, or from all nodes of a site, to a node. */
     private record Link(String from, String to) {}
 
     final Layout layout;
 
+    private final Path directory;
     private final String idSuffix;
     private final Transcript transcript;
     private final Partitions partitions = new Partitions();
     private final Map<String, LocalNameServer> nameServers = new HashMap<>();
     private final Map<String, Integer> firstPorts = new HashMap<>();
-    private final Map<String, EmbeddedNode> nodes = new HashMap<>();
+    private final Map<String, EmbeddedNode> nodes = new ConcurrentSkipListMap<>();
     private final Map<Link, TcpRelay> relays = new HashMap<>();
     private final Set<Link> partitionedSites = new HashSet<>();
 
@@ -77,26 +87,60 @@ final class Deployment implements AutoCloseable {
             Transcript transcript)
             throws IOException {
         this.layout = layout;
+        this.directory = directory;
         this.idSuffix = idSuffix;
         this.transcript = transcript;
         layout.nodes()
                 .forEach(node -> firstPorts.put(node, FreePorts.allocate(Port.values().length)));
         for (String name : layout.nodes()) {
-            LocalNameServer nameServer =
-                    nameServers.computeIfAbsent(Layout.siteOf(name), _ -> new LocalNameServer());
+            nameServers.computeIfAbsent(Layout.siteOf(name), _ -> new LocalNameServer());
             Map<String, String> settings = settings(name, layout.shape() == Layout.Shape.GROWN);
             if (layout.hasTwoSites()) {
                 settings.putAll(linkSettings(name, linkKey.get()));
             }
-            nodes.put(
-                    name,
-                    new EmbeddedNode(
-                            directory.resolve(name),
-                            settings,
-                            nameServer,
-                            partitions,
-                            line -> transcript.log(name, line)));
+            create(name, settings);
         }
+    }
+
+    private void create(String name, Map<String, String> settings) throws IOException {
+        nodes.put(
+                name,
+                new EmbeddedNode(
+                        directory.resolve(name),
+                        settings,
+                        nameServers.get(Layout.siteOf(name)),
+                        partitions,
+                        line -> transcript.log(name, line)));
+    }
+
+    /**
+     * Starts a new node that can become the witness, and returns its link address. Both sites use
+     * that address, so a partition between the node and one site cuts off both.
+     */
+    String addWitness(String name) throws Exception {
+        firstPorts.put(name, FreePorts.allocate(Port.values().length));
+        nameServers.computeIfAbsent(Layout.WITNESS, _ -> new LocalNameServer());
+        Map<String, String> settings = settings(name, false);
+        settings.put("dr.port", Integer.toString(port(name, Port.LINK)));
+        settings.put("node.roles", "nameserver");
+        create(name, settings);
+        Optional<String> unused = start(name, Duration.ZERO);
+        return route(ANY_SITE, name);
+    }
+
+    /**
+     * Makes a site reach the other one through relays again. A new pairing stores the nodes' own
+     * addresses, which the test could not partition.
+     */
+    void routeThroughRelays(String site) throws IOException {
+        List<String> peers = new ArrayList<>();
+        for (String peer : layout.brokers()) {
+            peers.add(Layout.siteOf(peer) + "@" + route(site, peer));
+        }
+        SiteConfigurations sites = node(running(layout.nodes(site)).getFirst()).sites();
+        SiteConfiguration unused =
+                sites.replace(
+                        sites.refresh().with(SiteConfiguration.NODES, String.join(",", peers)));
     }
 
     /**
@@ -118,7 +162,7 @@ final class Deployment implements AutoCloseable {
         settings.put("nameserver.port", nameServer.substring(nameServer.indexOf(':') + 1));
         settings.put("broker.port", Integer.toString(port(node, Port.BROKER)));
         settings.put("transport.port", Integer.toString(port(node, Port.TRANSPORT)));
-        if (layout.isStandalone() || node.equals(Layout.WITNESS)) {
+        if (layout.isStandalone() || node.startsWith(Layout.WITNESS)) {
             return settings;
         }
         List<String> members = layout.nodes(Layout.siteOf(node));
@@ -177,9 +221,14 @@ final class Deployment implements AutoCloseable {
         if (Layout.siteOf(from).equals(Layout.siteOf(to))) {
             return address(port(to, Port.LINK));
         }
-        TcpRelay relay = new TcpRelay(port(to, Port.LINK));
-        relays.put(new Link(from, to), relay);
-        return address(relay.port());
+        Link link = new Link(from, to);
+        if (!relays.containsKey(link)) {
+            relays.put(link, new TcpRelay(port(to, Port.LINK)));
+            if (isPartitioned(link)) {
+                block(relays.get(link));
+            }
+        }
+        return address(relays.get(link).port());
     }
 
     private int port(String node, Port port) {
@@ -196,6 +245,17 @@ final class Deployment implements AutoCloseable {
 
     EmbeddedNode node(String name) {
         return nodes.get(name);
+    }
+
+    /** Returns the names of all nodes, including the witnesses that were added. */
+    List<String> names() {
+        return List.copyOf(nodes.keySet());
+    }
+
+    /** Returns the API of a site's first running node. */
+    NodeApi api(String site) {
+        List<String> names = layout.nodes(site);
+        return node(running(names).stream().findFirst().orElse(names.getFirst())).api();
     }
 
     List<String> running(List<String> names) {
@@ -217,9 +277,13 @@ final class Deployment implements AutoCloseable {
     /** Kills nodes at the same instant. */
     void kill(List<String> names) throws Exception {
         names.forEach(name -> node(name).isolate());
+        Set<String> ends = new HashSet<>(names);
+        layout.sites().stream()
+                .filter(site -> running(layout.nodes(site)).isEmpty())
+                .forEach(ends::add);
         relays.forEach(
                 (link, relay) -> {
-                    if (names.contains(link.from) || names.contains(link.to)) {
+                    if (ends.contains(link.from) || ends.contains(link.to)) {
                         block(relay);
                     }
                 });
@@ -228,7 +292,7 @@ final class Deployment implements AutoCloseable {
         }
         relays.forEach(
                 (link, relay) -> {
-                    if ((names.contains(link.from) || names.contains(link.to))
+                    if ((ends.contains(link.from) || ends.contains(link.to))
                             && !isPartitioned(link)) {
                         relay.reset();
                         relay.release();
@@ -255,6 +319,9 @@ final class Deployment implements AutoCloseable {
     }
 
     private boolean isPartitioned(Link link) {
+        if (link.from.equals(ANY_SITE)) {
+            return partitionedSites.stream().anyMatch(cut -> cut.to.equals(Layout.WITNESS));
+        }
         return partitionedSites.contains(
                 new Link(Layout.siteOf(link.from), Layout.siteOf(link.to)));
     }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 
 import io.waystation.simulation.cluster.RawClient;
 import io.waystation.simulation.embedded.NodeApi;
+import io.waystation.spi.site.SiteConfiguration;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -13,6 +14,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Checks the guarantees that must hold after any fault, using only client and operator interfaces.
@@ -46,14 +48,43 @@ record Invariants(Deployment deployment, MessageLedger ledger, Transcript transc
         }
     }
 
-    /**
-     * Checks that the two sites never acknowledged sends at the same time. Applies only to layouts
-     * with a witness.
-     */
+    /** Checks that the two sites never acknowledged sends at the same time. */
     void checkOneSiteWrites() {
-        if (deployment.layout.shape() == Layout.Shape.WITNESS) {
-            ledger.findOverlappingSites()
-                    .ifPresent(overlap -> fail("Both sites acknowledged at once: " + overlap));
+        ledger.findOverlappingSites()
+                .ifPresent(overlap -> fail("Both sites acknowledged at once: " + overlap));
+    }
+
+    /** Checks that every running node has ended its change of the sites, or says why it waits. */
+    void checkChangesEndOrExplain() throws Exception {
+        checkAllNodes(
+                "neither ends a change of the sites nor says what it waits for",
+                node -> !isChanging(node) || explainsItsWait(node));
+    }
+
+    /** Checks that no change of the sites is left, so that automatic failover is enabled again. */
+    void checkChangesHaveEnded() throws Exception {
+        checkAllNodes("has not ended a change of the sites", node -> !isChanging(node));
+    }
+
+    private void checkAllNodes(String failure, Predicate<String> condition) throws Exception {
+        for (String node : deployment.running(deployment.layout.brokers())) {
+            if (!Deadline.after(Deadline.LIMIT).await(() -> condition.test(node))) {
+                fail(node + " " + failure);
+            }
+        }
+    }
+
+    private boolean isChanging(String node) {
+        SiteConfiguration stored = deployment.node(node).sites().current();
+        return stored.isTakeoverSuspended() || SiteChangeOperator.stepOf(stored).isPresent();
+    }
+
+    private boolean explainsItsWait(String node) {
+        try {
+            JsonNode overview = deployment.node(node).api().get("/dr/settings");
+            return !overview.path("waitingFor").asText().isEmpty();
+        } catch (NodeApi.Refused withItsCause) {
+            return true;
         }
     }
 
@@ -115,10 +146,11 @@ record Invariants(Deployment deployment, MessageLedger ledger, Transcript transc
      */
     private Optional<BitSet> read(long sinceNs) {
         List<MessageLedger.Acknowledgement> recent = ledger.since(sinceNs);
-        if (recent.isEmpty()) {
-            return Optional.empty();
-        }
-        String node = recent.getLast().node();
+        return recent.isEmpty() ? Optional.empty() : read(recent.getLast().node());
+    }
+
+    /** Reads the entire topic from a node. Returns empty if that fails. */
+    Optional<BitSet> read(String node) {
         try (RawClient client = new RawClient(deployment.brokerAddress(node), READ_TIMEOUT_MS)) {
             BitSet found = new BitSet();
             client.read(Producers.TOPIC, 0)

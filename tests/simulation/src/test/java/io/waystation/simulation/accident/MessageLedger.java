@@ -19,10 +19,10 @@ final class MessageLedger {
     private static final int DIGITS = 8;
 
     /**
-     * The duration of the lease that allows a site to accept writes. A site that has lost its lease
-     * cannot write again within this time.
+     * Twice the shortest site lease that a scenario sets. A site cannot lose its lease to the other
+     * site and get it back within this time.
      */
-    private static final Duration SITE_LEASE = Duration.ofSeconds(10);
+    private static final Duration TWO_LEASES = Duration.ofSeconds(4);
 
     /** An acknowledged send, with the times of its request and its response. */
     record Acknowledgement(int message, String node, long sentNs, long receivedNs) {
@@ -97,6 +97,11 @@ final class MessageLedger {
         return acknowledgements.stream().filter(each -> each.sentNs - timeNs > 0).toList();
     }
 
+    /** Returns the site that acknowledged the latest send. */
+    synchronized String lastSite() {
+        return acknowledgements.getLast().site();
+    }
+
     /** Returns the messages that must be readable or in quarantine. */
     synchronized BitSet required() {
         BitSet required = new BitSet();
@@ -107,7 +112,7 @@ final class MessageLedger {
 
     /**
      * Searches for a split brain, in which both sites accepted writes at the same time. It is
-     * detected as three acknowledgements in the site order A, B, A, within one lease duration and
+     * detected as three acknowledgements in the site order A, B, A, within two lease durations and
      * with no operator command in between.
      */
     synchronized Optional<String> findOverlappingSites() {
@@ -132,7 +137,7 @@ final class MessageLedger {
     }
 
     private boolean isTooSoon(long fromNs, long toNs) {
-        return toNs - fromNs < SITE_LEASE.toNanos()
+        return toNs - fromNs < TWO_LEASES.toNanos()
                 && siteCommandsNs.stream().noneMatch(at -> at - fromNs > 0 && toNs - at > 0);
     }
 }

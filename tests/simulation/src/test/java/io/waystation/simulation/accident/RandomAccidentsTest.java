@@ -26,6 +26,9 @@ class RandomAccidentsTest {
      */
     private static final int THREADS = Integer.getInteger("accidents.threads", 2);
 
+    private static final String SEEDS =
+            "1-28,144,574,727,100013,100017,100025,100029,100032,100035,100060,100080";
+
     @TempDir private Path directory;
 
     /**
@@ -43,7 +46,7 @@ class RandomAccidentsTest {
     Stream<DynamicTest> selectedSeeds() {
         String written = System.getProperty("accidents.scenario");
         if (written == null) {
-            return run(generate(seeds(System.getProperty("accidents.seeds", "1-28,144,574,727"))));
+            return run(generate(seeds(System.getProperty("accidents.seeds", SEEDS))));
         }
         Map<String, Scenario> scenarios = new LinkedHashMap<>();
         for (String text : written.split(";", -1)) {

@@ -29,6 +29,33 @@ final class ScenarioGenerator {
                     new Layout(Shape.CLUSTER, "raft"),
                     new Layout(Shape.SITES, "raft"));
 
+    /** The seeds from this one on run two sites with a synchronous link, and change them. */
+    private static final long FIRST_SITE_SEED = 100_000;
+
+    private static final List<Layout> SITE_LAYOUTS =
+            List.of(
+                    new Layout(Shape.WITNESS, "single"),
+                    new Layout(Shape.SITES, "single"),
+                    new Layout(Shape.WITNESS, "single"),
+                    new Layout(Shape.WITNESS, "sync"),
+                    new Layout(Shape.WITNESS, "single"),
+                    new Layout(Shape.WITNESS, "single"),
+                    new Layout(Shape.SITES, "single"),
+                    new Layout(Shape.WITNESS, "single"),
+                    new Layout(Shape.SITES, "raft"),
+                    new Layout(Shape.WITNESS, "single"));
+
+    private static final List<String> SETTINGS =
+            List.of(
+                    "mode=sync",
+                    "mode=async",
+                    "mirrorLoss=continue",
+                    "mirrorLoss=refuse",
+                    "leaseMs=2000",
+                    "leaseMs=6000",
+                    "lag.bytesMax=64MB lag.action=refuse",
+                    "bandwidth.bytesPerSecond=1MB");
+
     /** The faults to choose from. A fault is listed several times to raise its probability. */
     private static final List<Kind> ACCIDENTS =
             List.of(
@@ -62,12 +89,17 @@ final class ScenarioGenerator {
     /** A pause that is long enough for an automatic failover between sites to complete. */
     private static final int SITE_FAILOVER_MS = 14_000;
 
+    /** A pause in which a synchronous primary gives up its mirror, if it may. */
+    private static final int MIRROR_LOSS_MS = 7_000;
+
     private final SplittableRandom random;
     private final Layout layout;
     private final List<Step> steps = new ArrayList<>();
 
     /** The stopped nodes, starting with the one most recently hit by a fault. */
     private final SequencedSet<String> down = new LinkedHashSet<>();
+
+    private int addedWitnesses;
 
     private ScenarioGenerator(long seed) {
         random = new SplittableRandom(seed);
@@ -80,6 +112,9 @@ final class ScenarioGenerator {
      * single-node sites instead.
      */
     private static Layout layoutOf(long seed) {
+        if (seed >= FIRST_SITE_SEED) {
+            return SITE_LAYOUTS.get(Math.floorMod(seed, SITE_LAYOUTS.size()));
+        }
         Layout layout = LAYOUTS.get(Math.floorMod(seed, LAYOUTS.size()));
         boolean isOddCycle = Math.floorDiv(seed, LAYOUTS.size()) % 2 != 0;
         return layout.hasTwoSites() && isOddCycle ? new Layout(layout.shape(), "single") : layout;
@@ -88,7 +123,11 @@ final class ScenarioGenerator {
     static Scenario generate(long seed, int episodes) {
         ScenarioGenerator generator = new ScenarioGenerator(seed);
         for (int i = 0; i < episodes; i++) {
-            generator.episode();
+            if (seed >= FIRST_SITE_SEED) {
+                generator.siteEpisode();
+            } else {
+                generator.episode();
+            }
         }
         return new Scenario(generator.layout, List.copyOf(generator.steps));
     }
@@ -124,6 +163,94 @@ final class ScenarioGenerator {
                 layout.hasTwoSites() && oneIn(2)
                         ? Step.of(Kind.RECOVER, "failover")
                         : Step.of(Kind.RECOVER));
+    }
+
+    /**
+     * Adds an episode that usually begins a change of the sites, interrupts it with a fault, and
+     * loses a site before or after a second fault.
+     */
+    private void siteEpisode() {
+        if (!oneIn(6)) {
+            add(Kind.SET, "a", "mode=sync", "mirrorLoss=" + pick(List.of("continue", "refuse")));
+        }
+        add(Kind.RECOVER);
+        String primary = pickPreferringFirst(layout.sites());
+        Step first = oneIn(3) ? Step.of(Kind.CUT, "a", "b") : accident(pick(layout.sites()));
+        Step second = accident(pick(layout.sites()));
+        prepare(first);
+        prepare(second);
+        if (!primary.equals("a") || steps.stream().anyMatch(s -> s.kind() == Kind.SWITCH_OVER)) {
+            add(Kind.SWITCH_OVER, primary);
+        }
+        add(Kind.SEND, SEND_MS);
+        if (!oneIn(4)) {
+            changeSites();
+        }
+        if (!oneIn(4)) {
+            inject(first);
+            if (oneIn(4)) {
+                changeSetting();
+            }
+            add(Kind.SEND, MIRROR_LOSS_MS);
+            start(oneIn(3) ? 0 : down.size());
+        }
+        if (!oneIn(5)) {
+            destroySite(oneIn(5) ? Layout.otherSite(primary) : primary);
+        }
+        start(random.nextInt(down.size() + 1));
+        if (oneIn(2)) {
+            inject(second);
+        }
+        start(down.size());
+        steps.add(oneIn(2) ? Step.of(Kind.RECOVER, "failover") : Step.of(Kind.RECOVER));
+    }
+
+    private void changeSites() {
+        String site = pick(layout.sites());
+        // Only a cluster can create a group, and few seeds run clusters.
+        if (!layout.isStandalone() && oneIn(3)) {
+            add(Kind.CHANGE, site, "group", 0);
+            return;
+        }
+        switch (random.nextInt(6)) {
+            case 0 -> add(Kind.CHANGE, site, "key", random.nextInt(5));
+            case 1 -> add(Kind.CHANGE, site, Layout.WITNESS + ++addedWitnesses, random.nextInt(4));
+            case 2 ->
+                    add(Kind.CHANGE, site, hasWitness() ? "no-witness" : "key", random.nextInt(4));
+            case 3 -> {
+                int step = random.nextInt(4);
+                add(Kind.CHANGE, site, "unpair", step);
+                if (step == 3) {
+                    add(Kind.SEND, SEND_MS);
+                    add(Kind.PAIR);
+                }
+            }
+            default -> changeSetting();
+        }
+    }
+
+    private void changeSetting() {
+        steps.add(Step.parse("set " + pick(layout.sites()) + " " + pick(SETTINGS)));
+    }
+
+    private boolean hasWitness() {
+        return layout.shape() == Shape.WITNESS || addedWitnesses > 0;
+    }
+
+    private void destroySite(String site) {
+        inject(Step.of(Kind.POWER_CUT, site));
+        if (hasWitness() && oneIn(5)) {
+            add(Kind.CONTINUE_ALONE, Layout.otherSite(site));
+            add(Kind.SEND, SEND_MS);
+            return;
+        }
+        if (hasWitness() && !oneIn(4)) {
+            add(Kind.SEND, SITE_FAILOVER_MS);
+        }
+        if (!hasWitness() || oneIn(2)) {
+            add(Kind.FAIL_OVER, Layout.otherSite(site));
+            add(Kind.SEND, SEND_MS);
+        }
     }
 
     private Step accident(String site) {

@@ -3,13 +3,22 @@ package io.waystation.simulation.accident;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Executes the steps of a scenario under load. */
 final class ScenarioRun implements AutoCloseable {
     private static final int MESSAGES_PER_STEP = 5;
     private static final Duration FILL_LIMIT = Duration.ofSeconds(10);
+    private static final Set<Step.Kind> CAUSES_OF_TWO_WRITERS =
+            Set.of(
+                    Step.Kind.CONTINUE_ALONE,
+                    Step.Kind.EMPTY,
+                    Step.Kind.ROLL_BACK,
+                    Step.Kind.RESTORE);
 
     private final Deployment deployment;
     private final Path volume;
@@ -19,6 +28,10 @@ final class ScenarioRun implements AutoCloseable {
     private final DiskAccidents disks;
     private final SimulatedOperator operator;
     private final Invariants invariants;
+    private final LosslessFailovers failovers;
+    private final SiteChangeOperator changes;
+    private final SiteOperator sites;
+    private final Set<Step.Kind> executed = EnumSet.noneOf(Step.Kind.class);
     private final List<Path> backups = new ArrayList<>();
 
     /**
@@ -32,16 +45,20 @@ final class ScenarioRun implements AutoCloseable {
         this.transcript = transcript;
         producers = new Producers(deployment, ledger);
         disks = new DiskAccidents(deployment, ledger, producers, transcript);
+        invariants = new Invariants(deployment, ledger, transcript);
         operator =
                 new SimulatedOperator(
                         deployment, ledger, transcript, volume.resolve("first-backup"));
-        invariants = new Invariants(deployment, ledger, transcript);
+        sites = operator.sites();
+        changes = sites.changes();
+        failovers = sites.failovers();
     }
 
     void run(List<Step> steps) throws Throwable {
         operator.install();
         for (Step step : steps) {
             transcript.note(step.toString());
+            executed.add(step.kind());
             execute(step);
         }
     }
@@ -62,7 +79,13 @@ final class ScenarioRun implements AutoCloseable {
             case KILL -> deployment.kill(List.of(subject));
             case POWER_CUT -> deployment.kill(deployment.layout.nodes(subject));
             case EMPTY -> disks.empty(subject);
-            case ROLL_BACK -> disks.rollBack(subject, step.number(1));
+            case ROLL_BACK -> {
+                if (subject.equals(Layout.WITNESS)) {
+                    // No node can tell that the witness has forgotten a vote.
+                    failovers.acceptLoss();
+                }
+                disks.rollBack(subject, step.number(1));
+            }
             case COPY -> disks.copy(subject, step.text(1));
             case MOVE -> disks.move(subject, volume);
             case DAMAGE ->
@@ -79,8 +102,12 @@ final class ScenarioRun implements AutoCloseable {
             }
             case CUT -> deployment.partition(subject, step.text(1));
             case RESTORE -> restore(subject, step.number(1));
-            case SWITCH_OVER -> operator.switchOver(subject);
-            case FAIL_OVER -> operator.failOver(subject);
+            case SWITCH_OVER -> sites.switchOver(subject);
+            case FAIL_OVER -> sites.failOver(subject);
+            case SET -> changes.set(subject, step.arguments().subList(1, step.arguments().size()));
+            case CHANGE -> changes.begin(subject, step.text(1), step.number(2));
+            case PAIR -> changes.pair();
+            case CONTINUE_ALONE -> changes.continueAlone(subject);
             case RECOVER -> recover(subject.equals("failover"));
         }
     }
@@ -96,6 +123,7 @@ final class ScenarioRun implements AutoCloseable {
                                 .distinct()
                                 .toList());
         invariants.checkNoNodeWritesAlone(sinceNs);
+        failovers.check(sinceNs);
     }
 
     private void fill() throws Exception {
@@ -119,20 +147,40 @@ final class ScenarioRun implements AutoCloseable {
     private void recover(boolean prefersFailover) throws Throwable {
         producers.setPaused(false);
         invariants.checkOutageIsReported();
+        invariants.checkChangesEndOrExplain();
+        long sinceNs = System.nanoTime();
         try {
             operator.recover(prefersFailover, disks);
         } catch (AssertionError notRecovered) {
-            invariants.checkOneSiteWrites();
+            checkOneSiteWrites();
             throw notRecovered;
         }
         disks.repaired();
-        invariants.checkOneSiteWrites();
+        checkOneSiteWrites();
+        failovers.check(sinceNs);
         invariants.checkNothingIsLost();
+        invariants.checkChangesHaveEnded();
+        failovers.restart();
         transcript.note("recovered with " + ledger.required().cardinality() + " messages");
+    }
+
+    /**
+     * Only a witness prevents two writers. While it is being dropped, the sites must still not
+     * cause them by themselves, but a manual failover or an outdated disk can.
+     */
+    private void checkOneSiteWrites() {
+        boolean isExcused =
+                changes.hasDroppedWitness()
+                        && (sites.hasFailedOver()
+                                || !Collections.disjoint(executed, CAUSES_OF_TWO_WRITERS));
+        if (deployment.layout.shape() == Layout.Shape.WITNESS && !isExcused) {
+            invariants.checkOneSiteWrites();
+        }
     }
 
     @Override
     public void close() {
         producers.close();
+        changes.close();
     }
 }

@@ -5,7 +5,6 @@ import static io.waystation.simulation.accident.Deployment.GROUP;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 
 import io.waystation.simulation.embedded.NodeApi;
 
@@ -51,26 +50,29 @@ final class SimulatedOperator {
     private static final Pattern CLUSTER_ID =
             Pattern.compile("[Nn]ode (\\w+)\\S* belongs to cluster ([0-9a-f-]+)");
     private static final String DAMAGED = "REPLICA_DAMAGED";
-    private static final Pattern SITE_ADVICE =
-            Pattern.compile("waystation dr (failover|reseed) --(to|site) ([ab])");
 
     private final Deployment deployment;
     private final Layout layout;
     private final MessageLedger ledger;
     private final Transcript transcript;
     private final Path firstBackup;
+    private final SiteOperator sites;
     private final Map<String, Deadline> withoutController = new HashMap<>();
     private final Map<String, Deadline> withoutMajority = new HashMap<>();
     private String problem = "";
-    private boolean mayFailOverToBlockedMirror;
 
     SimulatedOperator(
             Deployment deployment, MessageLedger ledger, Transcript transcript, Path firstBackup) {
+        this.sites = new SiteOperator(deployment, ledger, transcript);
         this.firstBackup = firstBackup;
         this.deployment = deployment;
         this.layout = deployment.layout;
         this.ledger = ledger;
         this.transcript = transcript;
+    }
+
+    SiteOperator sites() {
+        return sites;
     }
 
     void install() throws Exception {
@@ -102,7 +104,7 @@ final class SimulatedOperator {
 
     private boolean repair() {
         try {
-            NodeApi api = api(layout.sites().getFirst());
+            NodeApi api = deployment.api(layout.sites().getFirst());
             problem = api.post("/cluster/repair", Map.of()).toString();
             return api.get("/cluster/check").path("passed").asBoolean();
         } catch (NodeApi.Refused e) {
@@ -138,27 +140,9 @@ final class SimulatedOperator {
         return "WAITING";
     }
 
-    void switchOver(String site) {
-        siteCommand("switchover", "to", site);
-    }
-
-    /** Fails over to a site if the other site is down, as the manual requires. */
-    void failOver(String site) {
-        if (deployment.running(layout.nodes(Layout.otherSite(site))).isEmpty()) {
-            siteCommand("failover", "to", site);
-        }
-    }
-
-    private boolean siteCommand(String command, String option, String site) {
-        ledger.siteCommand();
-        boolean isDone = command(site, "/dr/" + command, Map.of(option, site, "group", GROUP));
-        ledger.siteCommand();
-        return isDone;
-    }
-
     private boolean command(String site, String path, Map<String, String> body) {
         try {
-            JsonNode unused = api(site).post(path, body);
+            JsonNode unused = deployment.api(site).post(path, body);
             transcript.note("operator at " + site + ": " + path + " " + body);
             return true;
         } catch (NodeApi.Refused e) {
@@ -177,10 +161,10 @@ final class SimulatedOperator {
      */
     void recover(boolean prefersFailover, DiskAccidents disks) throws Throwable {
         deployment.heal();
-        mayFailOverToBlockedMirror = prefersFailover;
+        sites.preferFailover(prefersFailover);
         Deadline deadline = Deadline.after(Deadline.LIMIT);
         while (true) {
-            for (String node : layout.nodes()) {
+            for (String node : deployment.names()) {
                 if (deployment
                         .start(node, Duration.ZERO)
                         .orElse("")
@@ -204,7 +188,7 @@ final class SimulatedOperator {
                 }
             }
             if (layout.hasTwoSites()) {
-                recoverLink(!ledger.since(sinceNs).isEmpty());
+                sites.recover(!ledger.since(sinceNs).isEmpty());
             }
         }
     }
@@ -233,7 +217,7 @@ final class SimulatedOperator {
         withoutController.remove(site);
         String path = "/broker-groups/" + GROUP + "/unclean-election";
         try {
-            JsonNode preview = api(site).get(path);
+            JsonNode preview = deployment.api(site).get(path);
             if (preview.path("obstacle").asText().isEmpty()) {
                 command(site, path, Map.of("node", preview.path("to").asText()));
             }
@@ -296,7 +280,7 @@ final class SimulatedOperator {
 
     private boolean hasAlarm(String site, String kind) {
         try {
-            JsonNode alarms = api(site).get("/alarms");
+            JsonNode alarms = deployment.api(site).get("/alarms");
             return alarms.findValuesAsText("kind").contains(kind)
                     || alarms.findValuesAsText("subject").stream()
                             .anyMatch(subject -> subject.startsWith(kind));
@@ -320,41 +304,6 @@ final class SimulatedOperator {
         }
     }
 
-    private void recoverLink(boolean isWritable) throws Exception {
-        JsonNode link = linkStatus("b");
-        if (link.path("detail").asText().contains("waystation cluster finalize-upgrade")) {
-            layout.sites().forEach(site -> command(site, "/cluster/finalize-upgrade", Map.of()));
-            return;
-        }
-        if (mayFailOverToBlockedMirror && link.path("detail").asText().contains("fail over")) {
-            mayFailOverToBlockedMirror = false;
-            for (String node : layout.nodes(link.path("primary").asText())) {
-                deployment.node(node).stop();
-            }
-            failOver(link.path("mirror").asText());
-            return;
-        }
-        for (String site : layout.sites()) {
-            Matcher advice = SITE_ADVICE.matcher(linkStatus(site).path("detail").asText());
-            if (advice.find() && siteCommand(advice.group(1), advice.group(2), advice.group(3))) {
-                return;
-            }
-        }
-        for (String site : layout.sites()) {
-            if (!isWritable && siteCommand("failover", "to", site)) {
-                return;
-            }
-        }
-    }
-
-    private JsonNode linkStatus(String site) {
-        try {
-            return api(site).get("/dr").path(0);
-        } catch (NodeApi.Refused e) {
-            return TextNode.valueOf(e.getMessage());
-        }
-    }
-
     private boolean awaitHealthy(Deadline deadline) throws Exception {
         long sinceNs = System.nanoTime();
         boolean isHealthy =
@@ -364,7 +313,7 @@ final class SimulatedOperator {
     }
 
     private Optional<String> findProblem() {
-        for (String node : layout.nodes()) {
+        for (String node : deployment.names()) {
             if (!deployment.node(node).isRunning()) {
                 return Optional.of(node + " is not running");
             }
@@ -375,29 +324,19 @@ final class SimulatedOperator {
         }
         String primary = layout.sites().getFirst();
         if (layout.hasTwoSites()) {
-            for (String site : layout.sites()) {
-                JsonNode link = linkStatus(site);
-                if (!link.path("state").asText().equals("mirroring")
-                        || !link.path("detail").asText().isEmpty()) {
-                    return Optional.of("the link at " + site + " is " + link);
-                }
-                primary = link.path("primary").asText();
+            Optional<String> ofSites = sites.findProblem();
+            if (ofSites.isPresent()) {
+                return ofSites;
             }
+            primary = sites.primary();
         }
         try {
-            JsonNode group = api(primary).get("/broker-groups/" + GROUP);
+            JsonNode group = deployment.api(primary).get("/broker-groups/" + GROUP);
             return layout.isStandalone() || group.path("inSync").size() == 3
                     ? Optional.empty()
                     : Optional.of("not all replicas are in sync: " + group);
         } catch (NodeApi.Refused e) {
             return Optional.of(e.getMessage());
         }
-    }
-
-    private NodeApi api(String site) {
-        List<String> nodes = layout.nodes(site);
-        return deployment
-                .node(deployment.running(nodes).stream().findFirst().orElse(nodes.getFirst()))
-                .api();
     }
 }

@@ -29,6 +29,11 @@ final class SiteAccidentsTest {
                         + " ZERO_PAGE 89, start a1 0, recover");
     }
 
+    @Test
+    void restartedPrimaryWithoutALeaseReportsItsOutage() throws IOException {
+        run("no-lease", "WITNESS single: send 2500, kill w, kill b1, kill a1, start a1 0, recover");
+    }
+
     private void run(String name, String scenario) throws IOException {
         try (ScenarioRunner runner = new ScenarioRunner(directory)) {
             runner.run(name, Scenario.parse(scenario));

@@ -71,6 +71,24 @@ record Step(Kind kind, List<String> arguments) {
         SWITCH_OVER,
         /** {@code fail-over SITE}: fails over to the site if the other site is down. */
         FAIL_OVER,
+        /** {@code set SITE KEY=VALUE...}: runs {@code dr set} for settings that need no steps. */
+        SET,
+        /**
+         * {@code change SITE WHAT STEP}: begins a change of both sites, and continues with the
+         * scenario as soon as the change has reached the given step. {@code WHAT} is {@code key},
+         * {@code unpair}, {@code group}, {@code no-witness}, or the name of a new witness such as
+         * {@code w2}.
+         */
+        CHANGE,
+        /**
+         * {@code pair}: pairs the sites again if they are unpaired, without waiting for seeding.
+         */
+        PAIR,
+        /**
+         * {@code continue-alone SITE}: kills the witnesses, and makes the site continue alone if
+         * the other site is down.
+         */
+        CONTINUE_ALONE,
         /**
          * {@code recover [failover]}: checks that any outage is reported, lets the simulated
          * operator repair the cluster, and checks for message loss. With {@code failover}, the
