@@ -54,6 +54,12 @@ public final class Form {
         return this;
     }
 
+    /** Widens the dialog for four columns of fields, so that what follows them stays in view. */
+    public Form extraWide() {
+        dialog.setWidth("68rem");
+        return this;
+    }
+
     /** Adds a check that runs on submit. A field shows the message of its first failed check. */
     public Form check(
             HasValidation field, BooleanSupplier isValid, String messageKey, Object... arguments) {

@@ -3,6 +3,7 @@ package io.waystation.webapp.ui.site;
 import com.vaadin.flow.component.AbstractField;
 import com.vaadin.flow.component.checkbox.Checkbox;
 import com.vaadin.flow.component.formlayout.FormLayout;
+import com.vaadin.flow.component.formlayout.FormLayout.ResponsiveStep;
 import com.vaadin.flow.component.html.Paragraph;
 import com.vaadin.flow.component.textfield.TextField;
 
@@ -50,11 +51,19 @@ record ChangeDialogs(ConsoleView view) {
         Map<LinkSetting, AbstractField<?, String>> fields = new EnumMap<>(LinkSetting.class);
         current.forEach((setting, value) -> fields.put(setting, setting.field(value)));
         FormLayout layout = new FormLayout();
+        layout.setResponsiveSteps(
+                new ResponsiveStep("0", 1),
+                new ResponsiveStep("28rem", 2),
+                new ResponsiveStep("56rem", 4));
         fields.values().forEach(layout::add);
         Paragraph scope = new Paragraph(view.getTranslation("link.scope." + action, group));
         SiteChanges changes = changes();
+        PlanForm form = new PlanForm(view, action, scope, layout);
+        if (group.isEmpty()) {
+            form.form().extraWide();
+        }
         open(
-                new PlanForm(view, action, scope, layout),
+                form,
                 () -> {
                     // Send only what the user edited, so that a concurrent change is not undone.
                     Map<String, String> edited = new TreeMap<>();

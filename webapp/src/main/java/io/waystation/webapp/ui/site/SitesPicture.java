@@ -1,7 +1,7 @@
 package io.waystation.webapp.ui.site;
 
 import com.vaadin.flow.component.html.Div;
-import com.vaadin.flow.component.html.H4;
+import com.vaadin.flow.component.html.H3;
 import com.vaadin.flow.component.html.Paragraph;
 
 import io.waystation.management.site.Sites;
@@ -48,7 +48,7 @@ final class SitesPicture extends Div {
         nodes.stream()
                 .filter(node -> node.site().equals(WITNESS))
                 .forEach(
-                        node -> between.add(new H4(getTranslation("pairing.witness")), node(node)));
+                        node -> between.add(new H3(getTranslation("pairing.witness")), node(node)));
         add(Panel.row(site(sites.getFirst(), nodes), between, site(sites.getLast(), nodes)));
     }
 
