@@ -110,7 +110,7 @@ final class LmdbMessageLog implements MessageLog, FrameSource {
                 sources.tail().put(frame, position);
                 position += isRecord ? frame.payload().remaining() : 0;
             }
-            sources.journal().append(frames);
+            sources.journal().append(frames, isFlushComplete());
             isWritten = true;
         } finally {
             if (isWritten) {
@@ -119,6 +119,15 @@ final class LmdbMessageLog implements MessageLog, FrameSource {
                 sources.tail().abandon();
             }
         }
+    }
+
+    /**
+     * Returns whether all applied frames have been flushed. Waiting then frees no space, so a full
+     * journal must grow: the frames that fill it may be applied only after a later one, such as a
+     * mirror site's confirmation. The master limits how much is unapplied.
+     */
+    private boolean isFlushComplete() {
+        return sources.progress().appliedIndex() <= sources.segments().end().index();
     }
 
     @Override

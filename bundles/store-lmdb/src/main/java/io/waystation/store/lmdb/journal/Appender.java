@@ -70,13 +70,14 @@ final class Appender {
     /**
      * Writes frames and advances the end of the log.
      *
+     * @param mayGrow whether the journal may exceed its maximum size
      * @throws WaystationException ({@code RETRY} or {@code ERROR}) if the frames are rejected;
      *     nothing has then been written
      */
-    void append(List<LogFrame> frames) throws IOException {
+    void append(List<LogFrame> frames, boolean mayGrow) throws IOException {
         hasRolled = false;
         checkContinues(frames);
-        reserve(frames);
+        reserve(frames, mayGrow);
         next.set(tail);
         long forcedIndex = live.forcedIndex();
         int from = 0;
@@ -126,7 +127,7 @@ final class Appender {
     }
 
     /** Reserves all additional files that the frames need, before anything is written. */
-    private void reserve(List<LogFrame> frames) {
+    private void reserve(List<LogFrame> frames, boolean mayGrow) {
         next.set(tail);
         long at = nextOffset();
         long end = live.last().framesEnd();
@@ -137,7 +138,7 @@ final class Appender {
                 if (at + length > end) {
                     long size = sizeFor(length);
                     bytes += size;
-                    checkCapacity(size, bytes);
+                    checkCapacity(size, bytes, mayGrow);
                     reserved.add(pool.take(size));
                     at = FileHeader.LENGTH;
                     end = FileHeader.framesEnd(size);
@@ -156,7 +157,7 @@ final class Appender {
         return Math.max(settings.fileBytes(), sizeMin);
     }
 
-    private void checkCapacity(long size, long bytes) {
+    private void checkCapacity(long size, long bytes, boolean mayGrow) {
         if (size > settings.totalBytesMax()) {
             throw new WaystationException(
                     Category.ERROR,
@@ -165,7 +166,7 @@ final class Appender {
                             + " bytes is too large for a journal of "
                             + settings.totalBytesMax());
         }
-        if (bytes > settings.totalBytesMax()) {
+        if (bytes > settings.totalBytesMax() && !mayGrow) {
             throw new WaystationException(
                     Category.RETRY, "Journal full: the flush to LMDB is behind in " + directory);
         }

@@ -165,12 +165,21 @@ public final class Journal implements AutoCloseable {
      *     RETRY} or {@code ERROR}, nothing was appended
      */
     public void append(List<LogFrame> frames) {
+        append(frames, false);
+    }
+
+    /**
+     * Like {@link #append(List)}, but can exceed {@link #bytesMax}.
+     *
+     * @param mayGrow whether to accept the frames even if the journal is full
+     */
+    public void append(List<LogFrame> frames, boolean mayGrow) {
         try {
             writeLock.lock();
             try {
                 checkUsable();
                 if (!frames.isEmpty()) {
-                    appender.append(frames);
+                    appender.append(frames, mayGrow);
                     live.publish(appender.tail());
                 }
             } finally {
