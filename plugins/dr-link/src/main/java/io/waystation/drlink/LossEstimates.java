@@ -195,7 +195,9 @@ final class LossEstimates {
         ModeReport mode = primary.group().mode();
         // Under load, the mirror's report can be older than the confirmation that the primary
         // reports.
+        // A master that cannot write may have a successor that this node does not reach.
         return primary.isRecent()
+                && primary.isWritable()
                 && primary.status().isSynchronous()
                 && mirror.synchronousFrom() == primary.status().synchronousFrom()
                 && !isWaived(mirror)

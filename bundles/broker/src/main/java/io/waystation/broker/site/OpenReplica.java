@@ -62,13 +62,15 @@ public record OpenReplica(
             epoch = state().epoch();
             role = site.fence().role();
         } while (!epoch.equals(state().epoch()));
+        // Read this before the log's ends, so that a new master never reports its earlier ones.
+        boolean isMaster = site.isMaster();
         String obstacle = site.unwritableReason();
         LogPoint exposed = state().point();
         return new SiteStatus(
                 role,
                 epoch,
                 state().committed(),
-                site.isMaster(),
+                isMaster,
                 obstacle,
                 address,
                 featureLevel,

@@ -31,6 +31,10 @@ public final class ModeController {
     private final LongSupplier clockNs;
     private final Log log;
     private final MirrorDelay delay;
+
+    /** The end of the records that clients may have seen before this mastership. */
+    private final long inherited;
+
     private Future<?> start = CompletableFuture.completedFuture(true);
     private Future<?> end = start;
     private boolean isEndPending;
@@ -79,6 +83,7 @@ public final class ModeController {
         this.clockNs = clockNs;
         this.log = log;
         this.delay = new MirrorDelay(clockNs.getAsLong(), own.committed().position());
+        this.inherited = own.exposed().position();
     }
 
     /** Changes the mode if necessary, and returns the link's state. Call it about every 100 ms. */
@@ -130,13 +135,16 @@ public final class ModeController {
                 && peers.waivedByAnyVoter() <= own.committed().position()) {
             start = log.requireMirror();
         }
+        // The mirror may have lost what it confirmed to an earlier master. The voters know that
+        // position already, and the exposed log can end with a record that no client has seen.
+        long needed = Math.max(required(own), inherited);
         return isLost
                 ? new ModeReport(
                         true,
                         Phase.REFUSING,
-                        required(own),
+                        needed,
                         "The mirror is lost, and dr.mirrorLoss is refuse.")
-                : new ModeReport(true, phase(nowNs, required(own), latest), required(own), "");
+                : new ModeReport(true, phase(nowNs, needed, latest), needed, "");
     }
 
     /** Returns the ballot with which to renew the lease. Call it after {@link #step}. */

@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** The synchronous mode between two sites: its states, its status, and failovers. */
 @Tag("dr")
@@ -187,6 +188,35 @@ class SynchronousLinkTest {
                             .previewFailover(LinkedSite.GROUP, "b")
                             .detail()
                             .startsWith("The failover loses acknowledged messages"));
+        }
+    }
+
+    @Test
+    void aRestartedPrimaryKnowsThatARolledBackMirrorLacksAcknowledgedWrites() throws Exception {
+        try (TwoSites sites = start("single", "refuse", false)) {
+            sites.a.send("first", 5);
+            Backup backup = sites.b.backUp("backup");
+            sites.a.send("second".repeat(20_000), 50);
+            sites.b.stop();
+            sites.a.stop();
+            Files.move(sites.b.directory(sites.b.nodes.getFirst()), directory.resolve("lost"));
+            sites.b.restore(backup, 0);
+            // The mirror confirms its log again, but receives none of the later records.
+            sites.b.configure("bandwidth.bytesPerSecond", 1);
+            sites.a.start();
+            sites.b.start();
+            DisasterRecovery.Protection protection =
+                    sites.awaitValue(
+                            "the verdict",
+                            () ->
+                                    Optional.of(sites.b.state().protection())
+                                            .filter(
+                                                    seen ->
+                                                            seen.isLossless()
+                                                                    || seen.modeInForce()
+                                                                            .equals(
+                                                                                    "catching-up")));
+            assertEquals("some", protection.loss(), protection.detail());
         }
     }
 
