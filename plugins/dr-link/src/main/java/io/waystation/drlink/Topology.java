@@ -256,6 +256,15 @@ final class Topology implements AutoCloseable {
         }
 
         void poll() {
+            boolean wasReachable = failure().isEmpty();
+            requestReport();
+            // The node may have restarted since the last poll, which breaks the pooled connection.
+            if (wasReachable && !hasTimedOut && !failure().isEmpty()) {
+                requestReport();
+            }
+        }
+
+        private void requestReport() {
             long startNs = System.nanoTime();
             try {
                 NodeReport received = remote.report();
