@@ -63,11 +63,7 @@ final class SitesTest {
                 ConsoleNode west =
                         ConsoleNode.start(
                                 "dr.port=" + (port + 1), "node.id=w1", "node.zone=chengdu");
-                ConsoleNode witness =
-                        ConsoleNode.start(
-                                "dr.port=" + (port + 2),
-                                "node.id=x1",
-                                "node.roles=nameserver,console");
+                ConsoleNode witness = ConsoleNode.start("dr.port=" + (port + 2), "node.id=x1");
                 Browser browser = Browser.open(east.url(), "en-US")) {
             SitesPage page = new SitesPage(browser);
             ConsoleNode.setUp(browser, east.home());

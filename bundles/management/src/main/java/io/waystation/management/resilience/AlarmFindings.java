@@ -23,6 +23,7 @@ final class AlarmFindings {
                     "DR_FAILOVER",
                     "VOTER_REBUILT",
                     "VOTER_SUPERSEDED",
+                    "DR_KEY_EXPIRY",
                     "DR_LAG",
                     "DR_LINK",
                     "DR_NOT_SYNC",

@@ -65,7 +65,7 @@ final class SiteNodes implements AutoCloseable {
 
     void startStandalone(String... names) throws Exception {
         for (String name : names) {
-            create(name, name.charAt(0) >= 'v' ? Map.of("node.roles", "nameserver") : Map.of());
+            create(name, name.charAt(0) == 'v' ? Map.of("node.roles", "nameserver") : Map.of());
         }
     }
 

@@ -34,7 +34,8 @@ public record SiteSetup(
      */
     public static SiteSetup of(SiteConfiguration configuration, GroupName group) {
         if (!configuration.links(group)) {
-            return alone(configuration.site(), configuration.isKnown());
+            return alone(
+                    configuration.isWitness() ? "" : configuration.site(), configuration.isKnown());
         }
         return new SiteSetup(
                 configuration.site(),

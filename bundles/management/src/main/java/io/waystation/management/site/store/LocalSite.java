@@ -29,7 +29,7 @@ final class LocalSite {
     private final ClusterFeatures features;
     private final boolean isStandalone;
     private final InstantSource clock;
-    private volatile State state = new State(SiteConfiguration.UNKNOWN, -1, List.of());
+    private volatile State state = new State(SiteConfiguration.UNKNOWN, -1, List.of(), false);
 
     // The following fields are guarded by this object's monitor.
     private SiteConfiguration files;
@@ -43,8 +43,13 @@ final class LocalSite {
      * The outcome on this node.
      *
      * @param durableRevision the revision that a restart would find
+     * @param hasStoredKey whether the link uses a key other than the one in this node's key store
      */
-    record State(SiteConfiguration inForce, long durableRevision, List<String> problems) {}
+    record State(
+            SiteConfiguration inForce,
+            long durableRevision,
+            List<String> problems,
+            boolean hasStoredKey) {}
 
     /**
      * A revision for the controller.
@@ -261,7 +266,8 @@ final class LocalSite {
         if (!inForce.equals(state.inForce) && !inForce.equals(SiteConfiguration.NONE)) {
             log(inForce);
         }
-        state = new State(inForce, durableRevision, problems);
+        boolean hasStoredKey = !inForce.keys().isEmpty() && !inForce.keys().equals(files.keys());
+        state = new State(inForce, durableRevision, problems, hasStoredKey);
     }
 
     private synchronized void log(SiteConfiguration inForce) {

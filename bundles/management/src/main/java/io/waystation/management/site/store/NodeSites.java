@@ -15,6 +15,7 @@ import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.site.SiteConfiguration;
 import io.waystation.spi.site.SiteConfigurations;
+import io.waystation.spi.site.SiteKeys;
 import io.waystation.spi.tls.NodeTls;
 import io.waystation.spi.transport.NodeTransport;
 
@@ -26,7 +27,10 @@ import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -47,6 +51,7 @@ import java.util.stream.Stream;
         configurationPolicy = ConfigurationPolicy.REQUIRE)
 public final class NodeSites implements SiteConfigurations, NodeAlarmSource {
     private static final int ATTEMPTS_MAX = 50;
+    private static final int KEY_ALARM_DAYS = 30;
 
     /**
      * How many snapshots must show an unused key-value store before a lost configuration is written
@@ -55,6 +60,7 @@ public final class NodeSites implements SiteConfigurations, NodeAlarmSource {
     static final int UNUSED_SNAPSHOTS_MIN = 20;
 
     private final ClusterFeatures features;
+    private final InstantSource clock;
     private final boolean hasBroker;
     private final LocalSite local;
     private final SiteListeners listeners;
@@ -96,6 +102,7 @@ public final class NodeSites implements SiteConfigurations, NodeAlarmSource {
             InstantSource clock) {
         this.features = features;
         this.controller = controller;
+        this.clock = clock;
         hasBroker = list(settings, "node.roles").contains("broker");
         Path data = Path.of(String.valueOf(settings.get("data.folder")));
         List<String> voters = list(settings, "controller.voters");
@@ -203,7 +210,11 @@ public final class NodeSites implements SiteConfigurations, NodeAlarmSource {
                     Category.RETRY, "The site configuration has changed meanwhile; try again");
         }
         if (next.isWitness() && !old.isWitness()) {
-            Check.input(!hasBroker, "The witness must not have the role broker. Use another node");
+            // A log that has been linked is served only under its site's name.
+            Check.input(
+                    !hasBroker || (controller.isEmpty() && old.site().isEmpty()),
+                    "A witness with the role broker must be a standalone node that has never been"
+                            + " paired. Use another node");
             Check.input(
                     !old.isPaired(),
                     "This node belongs to site %s. The witness must run in a third location",
@@ -245,10 +256,26 @@ public final class NodeSites implements SiteConfigurations, NodeAlarmSource {
 
     @Override
     public List<ReplicaAlarm> alarms() {
+        List<ReplicaAlarm> alarms = new ArrayList<>();
         List<String> problems = status().problems();
-        return problems.isEmpty()
-                ? List.of()
-                : List.of(new ReplicaAlarm("DR_CONFIGURATION", "", 0, String.join(". ", problems)));
+        if (!problems.isEmpty()) {
+            alarms.add(new ReplicaAlarm("DR_CONFIGURATION", "", 0, String.join(". ", problems)));
+        }
+        // The alarms for the node's certificates cover a key store.
+        LocalSite.State state = local.state();
+        if (state.hasStoredKey()) {
+            keyExpiry(state.inForce().keys()).ifPresent(alarms::add);
+        }
+        return alarms;
+    }
+
+    private Optional<ReplicaAlarm> keyExpiry(SiteKeys keys) {
+        Instant expiry = keys.identity().certificate().getNotAfter().toInstant();
+        long days = Duration.between(clock.instant(), expiry).toDays();
+        String message = "The DR link works only until " + expiry + ", when its key expires";
+        return days < KEY_ALARM_DAYS
+                ? Optional.of(new ReplicaAlarm("DR_KEY_EXPIRY", "", Math.max(0, days), message))
+                : Optional.empty();
     }
 
     @Deactivate

@@ -117,6 +117,21 @@ final class NodeSitesTest {
     }
 
     @Test
+    void aStoredKeyRaisesAnAlarmBeforeItExpires(@TempDir Path directory) throws IOException {
+        site.nowMs = System.currentTimeMillis();
+        site.isStandalone = true;
+        NodeSites node = site.start("n1", PAIRED);
+        assertEquals(List.of(), node.alarms(), "the key store has its own alarm");
+
+        var unused = node.replace(node.refresh().withKeys(SiteKeys.of(otherKey)));
+        assertEquals("DR_KEY_EXPIRY", node.alarms().getFirst().kind());
+
+        TlsIdentity next = new CertificateIssuer(directory).selfSigned("next", List.of(), 40);
+        unused = node.replace(node.refresh().withKeys(SiteKeys.of(next)));
+        assertEquals(List.of(), node.alarms());
+    }
+
+    @Test
     void aFileThatContradictsTheSiteRaisesAnAlarmAndDropsNoWitness() throws IOException {
         set(site.start("n1", PAIRED), "witness", "w:1");
 
@@ -247,6 +262,16 @@ final class NodeSitesTest {
         site.hasLeader = false;
         assertRefused("No voter leads", () -> node.replace(before.with("mode", "sync")));
         assertEquals(before, node.current());
+    }
+
+    @Test
+    void aStandaloneBrokerBecomesTheWitnessUnlessItHasASiteName() throws IOException {
+        site.isStandalone = true;
+        NodeSites node = site.start("n1");
+        assertTrue(node.replace(witness(node.refresh())).isWitness());
+
+        NodeSites named = site.start("n2", "dr.site=a");
+        assertRefused("never been paired", () -> named.replace(witness(named.refresh())));
     }
 
     @Test
