@@ -2,6 +2,7 @@ package io.waystation.broker.group;
 
 import io.waystation.broker.group.batch.BatchPipeline;
 import io.waystation.broker.group.command.CommandDispatcher;
+import io.waystation.broker.group.command.Refusable;
 import io.waystation.broker.group.command.Refusal;
 import io.waystation.broker.group.command.Refusal.Reason;
 import io.waystation.broker.group.lifecycle.ReplicaLifecycle;
@@ -9,8 +10,6 @@ import io.waystation.broker.group.site.SiteGate;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.env.SerialExecutor;
-
-import java.util.function.Consumer;
 
 /**
  * Queues commands for the group's executor, and refuses them if the queue is full or this replica
@@ -35,36 +34,44 @@ final class CommandQueue implements CommandDispatcher {
     }
 
     @Override
-    public void post(Runnable body, Consumer<Refusal> refused) {
+    public void post(Runnable body, Refusable refused) {
         if (!executor.execute(() -> run(body, refused))) {
-            refused.accept(Refusal.overloaded());
+            refused.refused(Refusal.overloaded());
         }
     }
 
     @Override
-    public void run(Runnable body, Consumer<Refusal> refused) {
+    public void run(Runnable body, Refusable refused) {
         lifecycle.poll();
         if (!lifecycle.acceptsCommands()) {
-            refused.accept(lifecycle.notMaster());
+            refused.refused(lifecycle.notMaster());
             return;
         }
         if (site.isStandby()) {
-            refused.accept(new Refusal(Reason.NOT_MASTER, site.refusal()));
+            refused.refused(new Refusal(Reason.NOT_MASTER, site.refusal()));
             return;
         }
         try {
             body.run();
         } catch (WaystationException e) {
-            refused.accept(new Refusal(Reason.NOT_MASTER, String.valueOf(e.getMessage())));
+            refuseUnlessRegistered(
+                    refused, new Refusal(Reason.NOT_MASTER, String.valueOf(e.getMessage())));
             if (e.category() == Category.FATAL) {
                 lifecycle.fail(e);
             }
         } catch (RuntimeException e) {
             Refusal refusal =
                     new Refusal(Reason.INVALID, "the broker failed to execute the request: " + e);
-            refused.accept(refusal);
+            refuseUnlessRegistered(refused, refusal);
             pipeline.abandon(refusal);
             throw e;
+        }
+    }
+
+    /** The pipeline reports the outcome of a command that is registered with it. */
+    private void refuseUnlessRegistered(Refusable command, Refusal refusal) {
+        if (!pipeline.wasRegisteredLast(command)) {
+            command.refused(refusal);
         }
     }
 }

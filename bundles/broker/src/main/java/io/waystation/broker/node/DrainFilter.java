@@ -79,7 +79,7 @@ record DrainFilter(BrokerContext context, JmsLog log, RequestHandler next)
                                         ResponseCode.SERVICE_NOT_AVAILABLE, refusal.text()));
                     }
                 };
-        log.post(() -> log.awaitCommit(respond), respond::refused);
+        log.post(() -> log.awaitCommit(respond), respond);
     }
 
     private static boolean hasJmsData(StateTable state) {

@@ -5,14 +5,18 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.broker.group.command.Completion;
 import io.waystation.broker.group.config.GroupSetup;
 import io.waystation.broker.group.format.MessageDraft;
 import io.waystation.broker.group.format.TopicSettings;
+import io.waystation.broker.group.jms.JmsLog;
 import io.waystation.broker.group.metadata.ResetLog;
 import io.waystation.broker.memory.MemoryGroupStore;
 import io.waystation.spi.Term;
+import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.log.BatchBuilder;
 import io.waystation.spi.log.FrameKind;
@@ -498,6 +502,40 @@ final class GroupEngineTest {
         assertEquals(1, group.events.size());
         assertTrue(group.events.getFirst().contains("broken"));
         assertFalse(group.engine.replica().isMaster());
+    }
+
+    @Test
+    void aCommandThatThrowsHasOneOutcome() {
+        group.started().drainEvents();
+        JmsLog log = group.engine.jms().log();
+        Completion early = group.completion("early");
+        log.post(
+                () -> {
+                    throw new WaystationException(WaystationException.Category.RETRY, "failed");
+                },
+                early);
+        group.executor.run();
+        assertEquals(List.of("early refused NOT_MASTER"), group.drainEvents());
+
+        Completion late = group.reply("late").with("result");
+        log.post(
+                () -> {
+                    long unused = log.appendPayload(new byte[1], late);
+                    throw new WaystationException(WaystationException.Category.RETRY, "failed");
+                },
+                late);
+        group.executor.run();
+        assertEquals(List.of("late result"), group.drainEvents());
+
+        Completion broken = group.completion("broken");
+        log.post(
+                () -> {
+                    long unused = log.appendPayload(new byte[1], broken);
+                    throw new IllegalStateException("failed");
+                },
+                broken);
+        assertThrows(IllegalStateException.class, group.executor::run);
+        assertEquals(List.of("broken refused INVALID"), group.drainEvents());
     }
 
     private static List<String> sorted(List<String> events) {

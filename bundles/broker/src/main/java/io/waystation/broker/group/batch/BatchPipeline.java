@@ -1,6 +1,7 @@
 package io.waystation.broker.group.batch;
 
 import io.waystation.broker.group.command.Completion;
+import io.waystation.broker.group.command.Refusable;
 import io.waystation.broker.group.command.Refusal;
 import io.waystation.broker.group.command.Refusal.Reason;
 import io.waystation.broker.group.site.MasterReplica;
@@ -17,7 +18,6 @@ import io.waystation.spi.replication.Replica;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -40,8 +40,6 @@ public final class BatchPipeline {
     private static final int BATCH_BYTES_MAX = 1 << 20;
 
     private static final int EMPTY_LENGTH = BatchRecord.HEADER_LENGTH;
-    private static final int UNCOMMITTED_BYTES_MAX = 64 << 20;
-    private static final int UNCOMMITTED_BATCHES_MAX = 1024;
 
     /**
      * Maximum number of uncommitted batches whose callers still await a response. At this limit, an
@@ -69,7 +67,7 @@ public final class BatchPipeline {
     private final BooleanSupplier isDiskFull;
     private final BooleanSupplier isHandingOver;
     private final BatchBuilder builder = new BatchBuilder(BUILDER_BYTES);
-    private final ArrayDeque<Uncommitted> uncommitted = new ArrayDeque<>();
+    private final UncommittedBatches uncommitted = new UncommittedBatches();
     private List<Completion> waitingCompletions = new ArrayList<>();
     private @Nullable Replica replica;
     private Term term = Term.NONE;
@@ -90,52 +88,7 @@ public final class BatchPipeline {
     private long batchNumber;
     private long endPosition;
     private long lastTimeMs;
-    private long uncommittedBytes;
-
-    /** The number of uncommitted batches whose senders still await a response. */
-    private int awaitingResponse;
-
-    private volatile int uncommittedCount;
-
-    /** A proposed batch, with the queues that it writes messages to. */
-    private static final class Uncommitted {
-        final long position;
-        final int length;
-        final long[] queues;
-        List<Completion> waitingCompletions;
-        boolean isResponded;
-
-        Uncommitted(BatchRecord record, long[] queues, List<Completion> waitingCompletions) {
-            this.position = record.position();
-            this.length = record.length();
-            this.queues = queues;
-            this.waitingCompletions = waitingCompletions;
-        }
-
-        /** Reports the commit to all commands of this batch that are still waiting. */
-        void commit() {
-            for (int i = 0; i < waitingCompletions.size(); i++) {
-                waitingCompletions.get(i).committed();
-            }
-        }
-
-        /**
-         * Completes the sends that may be acknowledged before the commit. All other completions
-         * keep waiting for the commit.
-         */
-        void acknowledge() {
-            List<Completion> others = new ArrayList<>();
-            List<Completion> all = waitingCompletions;
-            waitingCompletions = others;
-            for (Completion completion : all) {
-                if (!completion.needsCommit()) {
-                    completion.committed();
-                } else {
-                    others.add(completion);
-                }
-            }
-        }
-    }
+    private @Nullable Refusable lastRegistered;
 
     /**
      * Creates a pipeline that accepts entries after {@link #start}.
@@ -183,13 +136,8 @@ public final class BatchPipeline {
     public void stop(Refusal refusal) {
         replica = null;
         isOpen = false;
-        List<Completion> inFlight = new ArrayList<>();
-        uncommitted.forEach(batch -> inFlight.addAll(batch.waitingCompletions));
+        List<Completion> inFlight = uncommitted.clear();
         List<Completion> refused = waitingCompletions;
-        uncommitted.clear();
-        uncommittedCount = 0;
-        uncommittedBytes = 0;
-        awaitingResponse = 0;
         waitingCompletions = new ArrayList<>();
         offsets.clear();
         Refusal inDoubt = refusal.inDoubt();
@@ -202,8 +150,7 @@ public final class BatchPipeline {
      * wait for a commit.
      */
     public boolean isFull() {
-        return uncommittedBytes >= UNCOMMITTED_BYTES_MAX
-                || uncommitted.size() >= UNCOMMITTED_BATCHES_MAX;
+        return uncommitted.isFull();
     }
 
     /**
@@ -310,6 +257,7 @@ public final class BatchPipeline {
     /** Registers a completion with the open batch. */
     public void complete(Completion completion) {
         Check.that(isOpen, "no batch is open");
+        lastRegistered = completion.target();
         waitingCompletions.add(completion);
     }
 
@@ -318,14 +266,19 @@ public final class BatchPipeline {
      * immediately if no batch is open or in flight.
      */
     public void completeAfterCommit(Completion completion) {
+        lastRegistered = completion.target();
         if (isOpen) {
             waitingCompletions.add(completion);
             scheduleSeal();
-        } else if (!uncommitted.isEmpty()) {
-            uncommitted.getLast().waitingCompletions.add(completion);
         } else {
-            completion.committed();
+            uncommitted.completeAfterLast(List.of(completion));
         }
+    }
+
+    /** Returns whether the most recently registered completion reports to the given receiver. */
+    @SuppressWarnings("ReferenceEquality") // equal receivers can belong to different commands
+    public boolean wasRegisteredLast(Refusable command) {
+        return lastRegistered == command.target();
     }
 
     /** Closes the open batch, if there is one, and proposes it unless it is empty. */
@@ -339,7 +292,7 @@ public final class BatchPipeline {
         waitingCompletions = new ArrayList<>(Math.max(8, completions.size()));
         if (builder.entryCount() == 0) {
             overlay.finishBatch();
-            completeAfterInFlight(completions);
+            uncommitted.completeAfterLast(completions);
             return;
         }
         propose(builder.finish(), completions);
@@ -368,19 +321,11 @@ public final class BatchPipeline {
      * @return the queues that the record wrote to, or null if this pipeline did not propose it
      */
     public long @Nullable [] applied(BatchRecord record, Consumer<Runnable> responseRunner) {
-        Uncommitted first = uncommitted.peekFirst();
-        if (first == null || first.position != record.position()) {
-            return null;
+        long[] queues = uncommitted.applied(record, responseRunner);
+        if (queues != null) {
+            sealUnlessItMayGrow();
         }
-        uncommitted.removeFirst();
-        markResponded(first);
-        uncommittedCount = uncommitted.size();
-        uncommittedBytes -= first.length;
-        if (!first.waitingCompletions.isEmpty()) {
-            responseRunner.accept(first::commit);
-        }
-        sealUnlessItMayGrow();
-        return first.queues;
+        return queues;
     }
 
     /**
@@ -390,14 +335,7 @@ public final class BatchPipeline {
      * @param responseRunner runs the task that completes those sends
      */
     public void acknowledged(long position, Consumer<Runnable> responseRunner) {
-        for (Uncommitted batch : uncommitted) {
-            if (batch.position + batch.length > position) {
-                break;
-            }
-            if (markResponded(batch)) {
-                responseRunner.accept(batch::acknowledge);
-            }
-        }
+        uncommitted.acknowledge(position, responseRunner);
         sealUnlessItMayGrow();
     }
 
@@ -406,25 +344,8 @@ public final class BatchPipeline {
      * small batches, so a send does not wait for the round trips of earlier ones.
      */
     public void awaitMirror(long position) {
-        for (Uncommitted batch : uncommitted) {
-            if (batch.position + batch.length > position) {
-                break;
-            }
-            markResponded(batch);
-        }
+        uncommitted.awaitMirror(position);
         sealUnlessItMayGrow();
-    }
-
-    /**
-     * Records that the sends of a batch no longer await a response.
-     *
-     * @return false if this was already recorded
-     */
-    private boolean markResponded(Uncommitted batch) {
-        boolean wasAwaiting = !batch.isResponded;
-        batch.isResponded = true;
-        awaitingResponse -= wasAwaiting ? 1 : 0;
-        return wasAwaiting;
     }
 
     /**
@@ -432,19 +353,13 @@ public final class BatchPipeline {
      * if they commit. The open batch is proposed without waiting for them.
      */
     public void failInFlight(Refusal refusal) {
-        List<Completion> refused = new ArrayList<>();
-        for (Uncommitted batch : uncommitted) {
-            markResponded(batch);
-            refused.addAll(batch.waitingCompletions);
-            batch.waitingCompletions = new ArrayList<>();
-        }
-        refused.forEach(completion -> completion.refused(refusal));
+        uncommitted.takeCompletions().forEach(completion -> completion.refused(refusal));
         seal();
     }
 
     /** Returns the number of batches that are proposed but not committed. Thread-safe. */
     public int uncommittedBatches() {
-        return uncommittedCount;
+        return uncommitted.count();
     }
 
     /** Returns whether no batch is open or in flight. */
@@ -464,7 +379,9 @@ public final class BatchPipeline {
 
     private void sealUnlessItMayGrow() {
         boolean mayGrow =
-                !isUrgent || (awaitingResponse >= SMALL_BATCHES_MAX && openLength() < SMALL_BYTES);
+                !isUrgent
+                        || (uncommitted.awaitingResponse() >= SMALL_BATCHES_MAX
+                                && openLength() < SMALL_BYTES);
         if (!isOpen || mayGrow) {
             return;
         }
@@ -480,10 +397,7 @@ public final class BatchPipeline {
         if (master == null) {
             throw new IllegalStateException("an open batch without a replica");
         }
-        uncommitted.addLast(new Uncommitted(record, overlay.finishBatch(), completions));
-        uncommittedCount = uncommitted.size();
-        uncommittedBytes += record.length();
-        awaitingResponse++;
+        uncommitted.add(record, overlay.finishBatch(), completions);
         try {
             master.propose(term, record);
             isLastProposalAccepted = true;
@@ -506,21 +420,9 @@ public final class BatchPipeline {
             return;
         }
         isLastProposalAccepted = false;
-        Uncommitted last = uncommitted.removeLast();
-        markResponded(last);
-        uncommittedCount = uncommitted.size();
-        uncommittedBytes -= last.length;
-        overlay.undoBatch(record.position(), last.queues);
+        overlay.undoBatch(record.position(), uncommitted.removeLast());
         Reason reason = isDiskFull.getAsBoolean() ? Reason.DISK_FULL : Reason.BUSY;
         Refusal refusal = new Refusal(reason, String.valueOf(cause.getMessage()));
         completions.forEach(completion -> completion.refused(refusal));
-    }
-
-    private void completeAfterInFlight(List<Completion> completions) {
-        if (uncommitted.isEmpty()) {
-            completions.forEach(Completion::committed);
-        } else {
-            uncommitted.getLast().waitingCompletions.addAll(completions);
-        }
     }
 }

@@ -1,7 +1,5 @@
 package io.waystation.broker.group.command;
 
-import java.util.function.Consumer;
-
 /**
  * Runs commands on the group's executor while this node is master. Thread-safe, except for {@link
  * #run}.
@@ -12,12 +10,13 @@ public interface CommandDispatcher {
      * Queues a command for execution. The command may be refused immediately or when it is
      * dequeued.
      *
-     * @param refused called if the command is refused or throws
+     * @param refused called if the command is refused, or throws before it has registered this
+     *     receiver with the write pipeline
      */
-    void post(Runnable command, Consumer<Refusal> refused);
+    void post(Runnable command, Refusable refused);
 
     /**
      * Like {@link #post}, but runs the command immediately. Must be called on the group's executor.
      */
-    void run(Runnable command, Consumer<Refusal> refused);
+    void run(Runnable command, Refusable refused);
 }

@@ -5,7 +5,7 @@ package io.waystation.broker.group.command;
  * executor, or on the caller's thread if the command is refused immediately. Implementations must
  * not block or throw.
  */
-public interface Completion {
+public interface Completion extends Refusable {
 
     /**
      * Called when the command's entries are committed and applied. Two kinds of commands can
@@ -13,9 +13,6 @@ public interface Completion {
      * acknowledges writes before they are committed.
      */
     void committed();
-
-    /** Called when the command was not executed or its outcome is unknown. */
-    void refused(Refusal refusal);
 
     /**
      * Returns whether the call to {@link #committed} must wait for the commit, even if the

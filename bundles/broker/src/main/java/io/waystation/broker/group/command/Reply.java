@@ -5,11 +5,9 @@ package io.waystation.broker.group.command;
  *
  * @param <T> the result type
  */
-public interface Reply<T> {
+public interface Reply<T> extends Refusable {
 
     void done(T result);
-
-    void refused(Refusal refusal);
 
     /**
      * Returns a completion that passes the given result to this reply on commit, and forwards a
@@ -25,6 +23,11 @@ public interface Reply<T> {
             @Override
             public void refused(Refusal refusal) {
                 Reply.this.refused(refusal);
+            }
+
+            @Override
+            public Refusable target() {
+                return Reply.this.target();
             }
         };
     }

@@ -3,7 +3,7 @@ package io.waystation.broker.group.jms;
 import io.waystation.broker.group.batch.BatchPipeline;
 import io.waystation.broker.group.command.CommandDispatcher;
 import io.waystation.broker.group.command.Completion;
-import io.waystation.broker.group.command.Refusal;
+import io.waystation.broker.group.command.Refusable;
 import io.waystation.broker.group.format.EntryCodec;
 import io.waystation.broker.group.format.JmsEntries;
 import io.waystation.broker.group.format.MessageDraft;
@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 
 /**
  * Gives the JMS service access to the group's log and state. {@link #post} is thread-safe; the
@@ -55,7 +54,7 @@ public final class JmsLog {
     }
 
     /** Runs a task on the group's executor if this replica is the master, or else refuses it. */
-    public void post(Runnable task, Consumer<Refusal> refused) {
+    public void post(Runnable task, Refusable refused) {
         dispatcher.post(task, refused);
     }
 

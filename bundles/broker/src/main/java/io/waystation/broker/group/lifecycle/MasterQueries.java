@@ -45,7 +45,7 @@ public final class MasterQueries {
                     }
                     action.run();
                 },
-                refused);
+                refused::accept);
     }
 
     /**
@@ -53,7 +53,7 @@ public final class MasterQueries {
      * not applied yet. Refused unless this replica is master.
      */
     public void proposedEnd(long queue, Reply<Long> reply) {
-        dispatcher.post(() -> reply.done(overlay.nextOffset(queue)), reply::refused);
+        dispatcher.post(() -> reply.done(overlay.nextOffset(queue)), reply);
     }
 
     /**
@@ -61,6 +61,6 @@ public final class MasterQueries {
      * unless this node is master.
      */
     public void followers(Reply<Map<NodeId, Long>> reply) {
-        dispatcher.post(() -> reply.done(lifecycle.followers()), reply::refused);
+        dispatcher.post(() -> reply.done(lifecycle.followers()), reply);
     }
 }

@@ -53,12 +53,12 @@ public final class LockWriter implements LockCommands, GroupFeature {
 
     @Override
     public void lock(String group, String client, long[] queues, Reply<long[]> reply) {
-        dispatcher.post(() -> doLock(group, client, queues, reply), reply::refused);
+        dispatcher.post(() -> doLock(group, client, queues, reply), reply);
     }
 
     @Override
     public void unlock(String group, String client, long[] queues, Completion completion) {
-        dispatcher.post(() -> doUnlock(group, client, queues, completion), completion::refused);
+        dispatcher.post(() -> doUnlock(group, client, queues, completion), completion);
     }
 
     /** Restarts the expiry timeout of every queue lock. Called when this node becomes master. */

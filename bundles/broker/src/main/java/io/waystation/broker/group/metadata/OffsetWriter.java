@@ -63,7 +63,7 @@ public final class OffsetWriter implements OffsetCommands {
     @Override
     public void updateOffsets(
             String group, long[] queues, long[] toOffsets, Completion completion) {
-        dispatcher.post(() -> update(group, queues, toOffsets, completion), completion::refused);
+        dispatcher.post(() -> update(group, queues, toOffsets, completion), completion);
     }
 
     void update(String group, long[] queues, long[] offsets, Completion completion) {

@@ -56,7 +56,7 @@ public final class ResetLog {
                     write(group, queues, targets);
                     offsets.update(group, queues, targets, completion);
                 },
-                completion::refused);
+                completion);
     }
 
     /**

@@ -59,27 +59,27 @@ public final class TopicWriter implements TopicCommands {
 
     @Override
     public void putTopic(TopicSettings settings, Reply<TopicSettings> reply) {
-        dispatcher.post(() -> put(settings, reply), reply::refused);
+        dispatcher.post(() -> put(settings, reply), reply);
     }
 
     @Override
     public void deleteTopic(String name, Completion completion) {
-        dispatcher.post(() -> delete(name, completion), completion::refused);
+        dispatcher.post(() -> delete(name, completion), completion);
     }
 
     @Override
     public void putGroup(ConsumerGroupSettings settings, Completion completion) {
-        dispatcher.post(() -> put(settings, completion), completion::refused);
+        dispatcher.post(() -> put(settings, completion), completion);
     }
 
     @Override
     public void ensureGroup(String name, Completion completion) {
-        dispatcher.post(() -> doEnsureGroup(name, completion), completion::refused);
+        dispatcher.post(() -> doEnsureGroup(name, completion), completion);
     }
 
     @Override
     public void deleteGroup(String name, boolean deletesOffsets, Completion completion) {
-        dispatcher.post(() -> doDeleteGroup(name, deletesOffsets, completion), completion::refused);
+        dispatcher.post(() -> doDeleteGroup(name, deletesOffsets, completion), completion);
     }
 
     /**

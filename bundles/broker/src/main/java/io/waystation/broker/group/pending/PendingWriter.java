@@ -87,12 +87,12 @@ public final class PendingWriter implements PendingCommands, GroupFeature {
 
     @Override
     public void recall(long deliverAtMs, long firstKey, Completion completion) {
-        dispatcher.post(() -> doRecall(deliverAtMs, firstKey, completion), completion::refused);
+        dispatcher.post(() -> doRecall(deliverAtMs, firstKey, completion), completion);
     }
 
     @Override
     public void endTransaction(TransactionEnd end, Completion completion) {
-        dispatcher.post(() -> doEnd(end, completion), completion::refused);
+        dispatcher.post(() -> doEnd(end, completion), completion);
     }
 
     /** Starts deliveries and transaction checks when this node becomes master. */

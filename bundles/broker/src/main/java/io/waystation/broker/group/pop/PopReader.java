@@ -201,7 +201,7 @@ public final class PopReader {
             }
             if (poll != null) {
                 PopLongPolls.Poll first = poll;
-                dispatcher.post(() -> attempt(first), first.command()::refused);
+                dispatcher.post(() -> attempt(first), first.command());
             }
         }
     }
@@ -296,7 +296,7 @@ public final class PopReader {
                 command.submitRead(
                         () -> {
                             attempt.read(store, range);
-                            dispatcher.post(() -> resumeAfterRead(attempt), command::refused);
+                            dispatcher.post(() -> resumeAfterRead(attempt), command);
                         });
         if (!isSubmitted) {
             release(attempt);
@@ -428,8 +428,7 @@ public final class PopReader {
      */
     private void defer(PopLongPolls.Poll poll) {
         PopCommand command = poll.command();
-        if (!command.whenMemoryAvailable(
-                () -> dispatcher.post(() -> attempt(poll), command::refused))) {
+        if (!command.whenMemoryAvailable(() -> dispatcher.post(() -> attempt(poll), command))) {
             command.refused(busy("too many responses wait to be read"));
         }
         wake(List.of(PopLongPolls.Key.of(command)));

@@ -71,7 +71,7 @@ public final class PopService implements PopCommands, GroupFeature {
 
     @Override
     public void pop(PopCommand command) {
-        dispatcher.post(() -> reader.pop(command), command::refused);
+        dispatcher.post(() -> reader.pop(command), command);
     }
 
     @Override
@@ -82,9 +82,7 @@ public final class PopService implements PopCommands, GroupFeature {
     @Override
     public void changeInvisible(
             PopReceipt receipt, long invisibleMs, boolean suspends, Reply<Long> reply) {
-        dispatcher.post(
-                () -> writer.changeInvisible(receipt, invisibleMs, suspends, reply),
-                reply::refused);
+        dispatcher.post(() -> writer.changeInvisible(receipt, invisibleMs, suspends, reply), reply);
     }
 
     @Override
@@ -94,12 +92,12 @@ public final class PopService implements PopCommands, GroupFeature {
                     acknowledgements.write();
                     writer.replace(receipt, message);
                 },
-                message::refused);
+                message);
     }
 
     @Override
     public void putRequestMode(RequestMode mode, Completion completion) {
-        dispatcher.post(() -> writer.putMode(mode, completion), completion::refused);
+        dispatcher.post(() -> writer.putMode(mode, completion), completion);
     }
 
     // The engine calls the public methods below on the group's executor.

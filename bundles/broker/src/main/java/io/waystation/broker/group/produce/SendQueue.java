@@ -34,7 +34,7 @@ public final class SendQueue {
                 executor.execute(
                         () -> {
                             queuedBytes.addAndGet(-bytes);
-                            dispatcher.run(() -> writer.send(command), command::refused);
+                            dispatcher.run(() -> writer.send(command), command);
                         });
         if (!isQueued) {
             queuedBytes.addAndGet(-bytes);

@@ -20,7 +20,7 @@ public final class RetentionControl {
      * #resume} would delete.
      */
     public void status(Reply<RetentionStatus> reply) {
-        dispatcher.post(() -> reply.done(writer.status()), reply::refused);
+        dispatcher.post(() -> reply.done(writer.status()), reply);
     }
 
     /**
@@ -30,19 +30,19 @@ public final class RetentionControl {
      *     Nothing after this position is deleted, which makes the command idempotent
      */
     public void release(long positionMax, Completion completion) {
-        dispatcher.post(() -> writer.release(positionMax, completion), completion::refused);
+        dispatcher.post(() -> writer.release(positionMax, completion), completion);
     }
 
     /**
      * Deletes the log before the given position, as far as trim holds and pending messages allow.
      */
     public void trim(long position, Completion completion) {
-        dispatcher.post(() -> writer.trim(position, completion), completion::refused);
+        dispatcher.post(() -> writer.trim(position, completion), completion);
     }
 
     /** Runs the retention check now instead of at its next periodic run. */
     public void trimExpired(Completion completion) {
-        dispatcher.post(() -> writer.trimExpired(completion), completion::refused);
+        dispatcher.post(() -> writer.trimExpired(completion), completion);
     }
 
     /**
@@ -58,7 +58,7 @@ public final class RetentionControl {
      * retention if it is paused. Idempotent.
      */
     public void resume(Completion completion) {
-        dispatcher.post(() -> writer.resume(completion), completion::refused);
+        dispatcher.post(() -> writer.resume(completion), completion);
     }
 
     /**
