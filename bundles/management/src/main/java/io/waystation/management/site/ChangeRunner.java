@@ -49,6 +49,14 @@ record ChangeRunner(LocalSite local, SiteExchange exchange) {
                             && !current.isSameAs(change)) {
                         throw conflict(current);
                     }
+                    if (current.isSameAs(change)
+                            ? current.isCancelled()
+                            : current.forced() && change.kind() != SiteChange.Kind.UNPAIR) {
+                        throw new ManagementException(
+                                Reason.CONFLICT,
+                                "The change was cancelled or replaced before it ended. See"
+                                        + " 'waystation dr settings'");
+                    }
                     if (isAboutToUnpair(current)) {
                         return THIS_SITE;
                     }
@@ -139,7 +147,7 @@ record ChangeRunner(LocalSite local, SiteExchange exchange) {
                                 ? "the pairing"
                                 : change.isDone() ? "the last change" : change.toString(),
                 waitingFor,
-                ledger.state() == State.PAIRED && change.step() == 0);
+                ledger.state() == State.PAIRED && change.isCancellable());
     }
 
     static SiteLedger requireLink(SiteLedger ledger) {

@@ -36,6 +36,8 @@ record SiteChange(
     /** The value that names the removed node, as a key of {@link SiteLedger#members}. */
     static final String MEMBER = "member";
 
+    private static final Map<String, String> CANCELLED = Map.of("cancelled", "true");
+
     private static final Comparator<SiteChange> PRECEDENCE =
             Comparator.comparingLong(SiteChange::number)
                     .thenComparing(SiteChange::forced)
@@ -98,12 +100,25 @@ record SiteChange(
         }
         return kind == Kind.UNPAIR
                 ? new SiteChange(number, site, kind, values, DONE, forced)
-                : end();
+                : new SiteChange(number, site, Kind.NONE, Map.of(), DONE, forced);
+    }
+
+    /**
+     * Returns whether the change can end where it is. A rotation always can, because after each of
+     * its steps all nodes trust every key in use. It could otherwise wait forever for a lost
+     * witness.
+     */
+    boolean isCancellable() {
+        return step == 0 || kind == Kind.KEY;
     }
 
     /** Ends the change without applying further steps. */
-    SiteChange end() {
-        return new SiteChange(number, site, Kind.NONE, Map.of(), DONE, forced);
+    SiteChange cancel() {
+        return new SiteChange(number, site, Kind.NONE, CANCELLED, DONE, forced);
+    }
+
+    boolean isCancelled() {
+        return values.equals(CANCELLED);
     }
 
     /** Returns the address of the witness that this change adds. */

@@ -146,11 +146,11 @@ public final class SiteChanges {
                 });
     }
 
-    /** Cancels the change in progress, if it has had no effect yet. */
+    /** Cancels the change in progress, if it has had no effect yet or is a key rotation. */
     @Endpoint(
             route = "POST /dr/cancel",
             action = "CHANGE_SITES",
-            summary = "Cancels a change that has had no effect yet")
+            summary = "Cancels a key rotation, or a change that has had no effect yet")
     public void cancelChange() {
         context.change(
                 CHANGE_SITES,

@@ -12,7 +12,7 @@ import java.util.Map;
  * @param groups the broker groups of this site
  * @param change what is being changed at both sites; empty if nothing is
  * @param waitingFor what that change is waiting for, such as {@code site b}
- * @param cancellable whether that change has had no effect yet, and can be cancelled
+ * @param cancellable whether that change can still be cancelled
  */
 public record SiteOverview(
         State state,

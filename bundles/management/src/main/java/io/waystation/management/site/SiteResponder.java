@@ -109,13 +109,13 @@ record SiteResponder(LocalSite local) {
                 .with(Entry.MIRROR_CLUSTER, mirror.cluster());
     }
 
-    /** Cancels a change that this site has proposed, unless it has begun to take effect. */
+    /** Cancels a change that this site has proposed, unless it is too late for that. */
     static SiteLedger cancel(SiteLedger site) {
         SiteChange change = site.change();
         require(
-                change.step() == 0,
+                change.isCancellable(),
                 "It is too late to cancel " + change + ". It continues once all nodes respond");
-        SiteLedger cancelled = site.adopt(change.end());
+        SiteLedger cancelled = site.adopt(change.cancel());
         return change.newWitness()
                 .map(
                         address ->

@@ -180,7 +180,9 @@ final class DrChangeCommands {
         }
     }
 
-    @Command(name = "cancel", description = "Cancels a change that has had no effect yet.")
+    @Command(
+            name = "cancel",
+            description = "Cancels a key rotation, or a change that has had no effect yet.")
     static final class Cancel extends ConsoleCommand {
         @Override
         public void run(ApiClient client) {
