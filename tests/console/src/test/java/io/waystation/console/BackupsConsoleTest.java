@@ -49,7 +49,7 @@ final class BackupsConsoleTest {
     @Test
     @CarriesOut(
             view = "Backups",
-            value = {"SCHEDULE_BACKUPS", "CREATE_BACKUP", "SEE_BACKUPS"})
+            value = {"SCHEDULE_BACKUPS", "CREATE_BACKUP", "SEE_BACKUPS", "DELETE_BACKUPS"})
     void schedulesEncryptedBackupsToABucket() throws IOException {
         browser.go("/backups");
         browser.seeText("#schedule", "no backup schedule");
@@ -98,6 +98,7 @@ final class BackupsConsoleTest {
         browser.picture("cluster-backups");
 
         backsUpFromTheCommandLine();
+        deletesTheBackupsOfTheEarlierPassphrase();
         browser.click("#unschedule-backups");
         browser.click("#confirm");
         browser.seeText("#schedule", "no backup schedule");
@@ -122,6 +123,21 @@ final class BackupsConsoleTest {
         assertTrue(
                 node.query("backup", "status").get(0).path("takenMs").asLong()
                         >= done.path("startedMs").asLong());
+    }
+
+    private void deletesTheBackupsOfTheEarlierPassphrase() {
+        String newest = node.query("backup", "history").findValuesAsText("id").getLast();
+        assertEquals(0, run("backup", "schedule", "--no-encryption", "--change-passphrase").code());
+        browser.click("#other-backups");
+        browser.seeText("#other-series", newest);
+        browser.picture("other-backups");
+        browser.click("#delete-series");
+        browser.click("#confirm");
+        browser.seeNotification("backups are deleted");
+        browser.seeText("#other-series", "no other backups");
+        browser.click("#submit");
+        browser.seeGone("#other-series");
+        browser.seeText("#backup-groups", "no backup");
     }
 
     private Outcome run(String... command) {

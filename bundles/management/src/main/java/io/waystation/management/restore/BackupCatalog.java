@@ -111,7 +111,12 @@ final class BackupCatalog implements AutoCloseable {
                         .toList());
     }
 
-    private static AvailableBackup clusterBackup(ClusterBackup backup) {
+    private AvailableBackup clusterBackup(ClusterBackup backup) {
+        List<String> warnings = new ArrayList<>(backup.warnings());
+        if (!backup.isEncrypted() && !target.passphrase().isEmpty()) {
+            warnings.add(
+                    "This backup is not encrypted, so the passphrase does not prove who wrote it");
+        }
         return new AvailableBackup(
                 backup.id(),
                 backup.clusterId(),
@@ -126,7 +131,7 @@ final class BackupCatalog implements AutoCloseable {
                                                 each.position(),
                                                 each.bytes()))
                         .toList(),
-                backup.warnings());
+                warnings);
     }
 
     /** Returns a backup's settings, which are empty if the first release wrote it. */

@@ -89,6 +89,11 @@ public final class RestoreAgent implements AutoCloseable {
                 thread.scheduleWithFixedDelay(this::poll, 0, POLL_MS, TimeUnit.MILLISECONDS);
     }
 
+    /** Returns whether the shared key-values show a restore whose nodes may be reading backups. */
+    public static boolean isStaging(KeyValues shared) {
+        return RestoreRecord.in(shared).phase().isUndecided();
+    }
+
     RestoreParts node() {
         return node;
     }

@@ -194,6 +194,11 @@ final class RestorePlanner {
     private void checkBackup() {
         List<String> groups = groupNames();
         notes.addAll(choice.backup().warnings());
+        if (!node.isStandalone() && !AvailableBackup.isNodeBackup(choice.backup().id())) {
+            notes.add(
+                    "The cluster gets a new id, so the existing backups stay until you delete them"
+                            + " under Other backups");
+        }
         Set<String> missing = settings.groups();
         groups.forEach(missing::remove);
         if (AvailableBackup.isNodeBackup(choice.backup().id())

@@ -24,6 +24,7 @@ import io.waystation.management.backup.RestoreOrder;
 import io.waystation.management.backup.cluster.BackupNode;
 import io.waystation.management.backup.cluster.ClusterBackupService;
 import io.waystation.management.backup.cluster.ClusterRun;
+import io.waystation.management.backup.cluster.StandaloneGroups;
 import io.waystation.management.cluster.RestartCoordinator;
 import io.waystation.management.config.NodeNetworks;
 import io.waystation.management.connect.Cluster;
@@ -333,18 +334,15 @@ public final class Management {
                 new LocalBroker(context),
                 data,
                 settings.cluster_name(),
-                // The name servers of a standalone node can also list the groups of other nodes.
-                () ->
-                        reader.read().groups().stream()
-                                .filter(
-                                        group ->
-                                                !isStandalone || group.members().contains(nodeId()))
-                                .toList(),
+                isStandalone
+                        ? new StandaloneGroups(reader, new LocalBroker(context), nodeId())::read
+                        : () -> reader.read().groups(),
                 this::captureControllerState,
                 shared::isOnDuty,
                 () ->
                         Files.exists(data.resolve(BackupSettings.PENDING))
                                 || Files.exists(data.resolve(RestoredGroup.PENDING)),
+                RestoreAgent::isStaging,
                 this::auditBackup,
                 InstantSource.system());
     }
@@ -367,7 +365,7 @@ public final class Management {
                 AUTOMATIC,
                 "BACKUP_ENDED",
                 new Change("cluster", "", run.id() + " " + run.state() + " bytes=" + run.bytes()),
-                run.state() == ClusterRun.State.FAILED
+                run.state() == ClusterRun.State.FAILED || run.state() == ClusterRun.State.PARTIAL
                         ? Reason.FAILED + ": " + run.message()
                         : ActionGuard.DONE);
     }

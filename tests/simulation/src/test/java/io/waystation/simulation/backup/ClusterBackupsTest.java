@@ -193,6 +193,38 @@ final class ClusterBackupsTest {
         assertBackupHasAllMessages();
     }
 
+    @Test
+    void aGroupThatCannotBeCopiedKeepsItsLastCopyAndDoesNotStopTheOthers() throws Exception {
+        String lost = names.getFirst();
+        admin.post("/broker-groups/g2/create", Map.of("members", List.of(lost)));
+        schedule(target, 0);
+        assertEquals("DONE", backUpNow(1).path("state").asText());
+        ClusterBackup complete = onlyBackup();
+        JsonNode before = admin.get(PATH).path("groups");
+        admin.post("/broker-groups/g3/create", Map.of("members", List.of(lost)));
+        nodes.get(lost).stop();
+        await("another master", () -> master().filter(node -> !node.equals(lost)).isPresent());
+
+        JsonNode run = backUpNow(2);
+        assertEquals("PARTIAL", run.path("state").asText(), run::toString);
+        assertTrue(
+                run.path("message")
+                        .asText()
+                        .matches("The backup has group g2 only as of .*lacks group g3.*"),
+                run::toString);
+        JsonNode after = admin.get(PATH).path("groups");
+        assertTrue(after.at("/0/takenMs").asLong() > before.at("/0/takenMs").asLong());
+        assertEquals(before.get(1), after.get(1));
+        assertEquals(0, after.at("/2/takenMs").asLong());
+        try (BackupRepository repository = BackupRepository.open(BackupTarget.directory(target))) {
+            ClusterBackup partial = repository.list().backups().getFirst();
+            assertEquals(List.of(partial, complete), repository.list().backups());
+            assertEquals(complete.group("g2"), partial.group("g2"));
+            repository.download(partial, "g2", directory.resolve("g2"), (_, _) -> {});
+        }
+        assertEquals(0, Backup.in(directory.resolve("g2")).getFirst().verify());
+    }
+
     private void schedule(Path location, int intervalMinutes) {
         admin.put(
                 PATH + "/schedule",

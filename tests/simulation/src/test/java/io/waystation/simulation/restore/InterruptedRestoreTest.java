@@ -2,6 +2,7 @@ package io.waystation.simulation.restore;
 
 import static io.waystation.simulation.restore.ClusterRestoreTest.assertRefused;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -71,6 +72,28 @@ final class InterruptedRestoreTest {
         }
         cluster.startRestore(request);
         assertUnchanged("FAILED", "is damaged");
+    }
+
+    @Test
+    void noBackupIsDeletedWhileARestoreIsStaged(@TempDir Path target) throws Exception {
+        cluster.admin()
+                .put(
+                        "/cluster-backups/schedule",
+                        Map.of("location", target.toString(), "intervalMinutes", 60, "keep", 1));
+        cluster.awaitClusterBackups(1);
+        request = Map.of();
+        stageOnAllButTheThird();
+        cluster.admin().post("/cluster-backups", Map.of());
+        cluster.await(
+                "the refusal to prune",
+                () ->
+                        cluster.admin()
+                                .get("/cluster-backups")
+                                .at("/runs/1/message")
+                                .asText()
+                                .contains("A restore is in progress"));
+        assertEquals(2, cluster.admin().post("/restore/backups", Map.of()).path("backups").size());
+        third.resumeRestores();
     }
 
     @Test

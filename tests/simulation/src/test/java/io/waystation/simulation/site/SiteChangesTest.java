@@ -100,6 +100,50 @@ final class SiteChangesTest {
     }
 
     @Test
+    void rotationThatWaitsForALostWitnessIsCancelledAndNotReportedAsComplete() throws Exception {
+        pair("w1");
+        AtomicInteger cuts = cutAtSteps("a1", 2);
+        var request = request("a1", "/dr/rotate-key", Map.of());
+        nodes.await("step 2", () -> cuts.get() == 1);
+        nodes.node("w1").kill();
+        nodes.heal();
+        for (String node : List.of("a1", "b1")) {
+            nodes.await(
+                    "the wait",
+                    () -> nodes.overview(node).path("waitingFor").asText().contains("witness"));
+        }
+        assertTrue(nodes.overview("b1").path("cancellable").asBoolean());
+        nodes.api("a1").post("/dr/cancel", Map.of());
+        nodes.await("the response", request::isDone);
+        assertTrue(request.exceptionNow().getMessage().contains("was cancelled"));
+
+        assertEquals("", nodes.set("a1", "witness", "").path("waitingFor").asText());
+        assertEquals(
+                "", nodes.api("a1").post("/dr/rotate-key", Map.of()).path("waitingFor").asText());
+        SiteKeys rotated = nodes.configuration("b1").keys();
+        assertEquals(List.of(rotated.identity().certificate()), rotated.trusted());
+        nodes.awaitComplete();
+    }
+
+    @Test
+    void aMirrorTakesClusterBackups(@TempDir Path target) throws Exception {
+        nodes.startStandalone("a1", "b1");
+        nodes.administrator("b1")
+                .put(
+                        "/cluster-backups/schedule",
+                        Map.of("location", target.toString(), "intervalMinutes", 0));
+        nodes.pair(Map.of());
+        nodes.await("a send", () -> nodes.accepts("a1"));
+        nodes.api("b1").post("/cluster-backups", Map.of());
+        nodes.await(
+                "the backup",
+                () -> nodes.api("b1").get("/cluster-backups").at("/runs/0/endedMs").asLong() > 0);
+        JsonNode run = nodes.api("b1").get("/cluster-backups").at("/runs/0");
+        assertEquals("DONE", run.path("state").asText(), run::toString);
+        assertTrue(nodes.api("a1").get("/cluster-backups").path("schedule").isNull());
+    }
+
+    @Test
     void witnessIsReplacedAndRemovedAcrossCuts() throws Exception {
         pair("w1");
         nodes.startStandalone("v1");

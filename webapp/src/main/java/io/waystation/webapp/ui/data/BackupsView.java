@@ -48,6 +48,7 @@ public final class BackupsView extends LiveView<BackupsView.Snapshot> {
     private final ClusterBackupsPanel cluster = new ClusterBackupsPanel();
     private final Button backUpNow;
     private final Button unschedule;
+    private final Button otherBackups;
 
     record Snapshot(ClusterBackupStatus cluster, List<BackupRun> runs) {}
 
@@ -74,6 +75,11 @@ public final class BackupsView extends LiveView<BackupsView.Snapshot> {
         action(ClusterBackups.SCHEDULE_BACKUPS, "schedule-backups", this::schedule);
         unschedule =
                 action(ClusterBackups.SCHEDULE_BACKUPS, "unschedule-backups", this::unschedule);
+        otherBackups =
+                action(
+                        ClusterBackups.DELETE_BACKUPS,
+                        "other-backups",
+                        () -> OtherBackupsDialog.open(this));
         backUpNow = action(Backups.CREATE_BACKUP, "back-up-now", this::backUpNow);
         action(Backups.RESTORE_BACKUP, "restore-backup", () -> Links.open(RestoreView.PATH));
         HorizontalLayout nodeActions =
@@ -192,6 +198,7 @@ public final class BackupsView extends LiveView<BackupsView.Snapshot> {
         cluster.show(data.cluster());
         backUpNow.setEnabled(data.cluster().schedule() != null);
         unschedule.setEnabled(data.cluster().schedule() != null);
+        otherBackups.setEnabled(data.cluster().schedule() != null);
         runs.show(data.runs());
     }
 }

@@ -88,7 +88,7 @@ final class ClusterBackupsPanel extends VerticalLayout {
                     case RUNNING -> Status.INFO;
                     case DONE -> run.message().isEmpty() ? Status.OK : Status.WARNING;
                     case UNCONFIRMED -> Status.WARNING;
-                    case FAILED -> Status.ERROR;
+                    case PARTIAL, FAILED -> Status.ERROR;
                 };
         return status.badge(getTranslation("clusterBackup." + run.state()));
     }

@@ -157,7 +157,7 @@ final class ClusterBackupCommands {
                 }
             }
             printOne(run, RUN_COLUMNS);
-            if (run.path("state").asText().equals("FAILED")) {
+            if (List.of("FAILED", "PARTIAL").contains(run.path("state").asText())) {
                 throw new StartException(run.path("message").asText());
             }
         }

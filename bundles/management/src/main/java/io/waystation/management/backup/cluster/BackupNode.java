@@ -1,5 +1,6 @@
 package io.waystation.management.backup.cluster;
 
+import io.waystation.controller.KeyValues;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.backup.repository.BackupRepository;
@@ -15,6 +16,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -25,6 +27,7 @@ import java.util.function.Supplier;
  * @param controllerState captures the document from which a restore rebuilds the controller
  * @param isOnDuty whether this node is elected to start scheduled backups
  * @param isRestoring whether a restore has yet to finish; no backup starts until it has
+ * @param isStaging whether the key-values show a restore that may be reading backups
  * @param audit records the end of a run that this node coordinated
  */
 public record BackupNode(
@@ -38,10 +41,19 @@ public record BackupNode(
         Supplier<byte[]> controllerState,
         BooleanSupplier isOnDuty,
         BooleanSupplier isRestoring,
+        Predicate<KeyValues> isStaging,
         Consumer<ClusterRun> audit,
         InstantSource clock) {
     String id() {
         return transport.self().value();
+    }
+
+    /** Throws CONFLICT if no backup may be deleted, because a restore may be reading it. */
+    void requireNoRestore(KeyValues values) {
+        if (isStaging.test(values)) {
+            throw new ManagementException(
+                    Reason.CONFLICT, "A restore is in progress; retry when it has finished");
+        }
     }
 
     /** Returns this cluster's series in a target, after checking that the target is mounted. */

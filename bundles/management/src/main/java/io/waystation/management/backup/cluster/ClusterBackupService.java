@@ -3,7 +3,10 @@ package io.waystation.management.backup.cluster;
 import io.waystation.controller.KeyValues;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.backup.repository.BackupRepository;
 import io.waystation.management.backup.repository.BackupTarget;
+import io.waystation.management.backup.repository.Series;
+import io.waystation.management.backup.repository.StoredSeries;
 import io.waystation.management.connect.BrokerGroup;
 import io.waystation.management.state.PeriodicRefresh;
 import io.waystation.management.state.SecretFile;
@@ -163,6 +166,50 @@ public final class ClusterBackupService implements AutoCloseable {
     private Map<String, String> cancellation(KeyValues shared) {
         return RunLedger.STORED.changes(
                 shared, RunLedger.in(shared).withNewTarget(node.clock().millis()));
+    }
+
+    List<StoredSeries> otherSeries() {
+        Schedule schedule = requireSchedule();
+        try (BackupRepository repository = BackupRepository.open(schedule.target())) {
+            String own = node.series(repository, schedule).name();
+            return repository.listSeries().stream()
+                    .filter(series -> !series.name().equals(own))
+                    .toList();
+        }
+    }
+
+    void deleteSeries(String name) {
+        Schedule schedule = requireSchedule();
+        node.requireNoRestore(node.shared().current());
+        try (BackupRepository repository = BackupRepository.open(schedule.target())) {
+            Series own = node.series(repository, schedule);
+            if (own.name().equals(name)) {
+                throw new ManagementException(
+                        Reason.INVALID,
+                        "The schedule writes to this series; lower the number of backups to keep"
+                                + " instead");
+            }
+            if (own.runs().isEmpty()) {
+                // The copies that are known as verified may be in the series that is deleted.
+                node.shared()
+                        .change(
+                                shared ->
+                                        RunLedger.STORED.changes(
+                                                shared, RunLedger.in(shared).withoutVerified()));
+            }
+            repository.deleteSeries(name);
+        }
+    }
+
+    private Schedule requireSchedule() {
+        node.shared().refresh();
+        return schedule()
+                .orElseThrow(
+                        () ->
+                                new ManagementException(
+                                        Reason.INVALID,
+                                        "The cluster has no backup target; set the backup schedule"
+                                                + " first"));
     }
 
     ClusterRun backUpNow() {

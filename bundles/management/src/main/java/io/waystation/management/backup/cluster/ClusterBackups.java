@@ -8,12 +8,15 @@ import io.waystation.management.Endpoint;
 import io.waystation.management.ManagementException;
 import io.waystation.management.Role;
 import io.waystation.management.backup.Backups;
+import io.waystation.management.backup.repository.StoredSeries;
 
 import java.util.List;
 
 /** Manages the cluster's backups on behalf of one operator. Thread-safe. */
 public final class ClusterBackups {
     public static final Action SCHEDULE_BACKUPS = Action.of("SCHEDULE_BACKUPS", Role.ADMINISTRATOR);
+    public static final Action DELETE_BACKUPS =
+            Action.of("DELETE_BACKUPS", Role.ADMINISTRATOR).previewedBy(Role.ADMINISTRATOR);
 
     private static final String SUBJECT = "cluster";
 
@@ -88,6 +91,31 @@ public final class ClusterBackups {
                 SCHEDULE_BACKUPS,
                 new Change(SUBJECT, describeStored(), ""),
                 service::removeSchedule);
+    }
+
+    /**
+     * Lists the series in the schedule's target that this cluster never prunes: those of an earlier
+     * passphrase or cluster id, and those of other clusters.
+     */
+    @Endpoint(
+            route = "GET /cluster-backups/other-series",
+            action = "DELETE_BACKUPS",
+            summary = "Lists the target's backups of earlier passphrases and of other cluster ids")
+    public List<StoredSeries> otherSeries() {
+        return context.preview(DELETE_BACKUPS, service::otherSeries);
+    }
+
+    /**
+     * Deletes all backups of one of the {@link #otherSeries}. It blocks until they are gone.
+     *
+     * @throws ManagementException INVALID for this cluster's own series, CONFLICT during a restore
+     */
+    @Endpoint(
+            route = "DELETE /cluster-backups/other-series/{name}",
+            action = "DELETE_BACKUPS",
+            summary = "Deletes all backups of an earlier passphrase or of another cluster id")
+    public void deleteSeries(String name) {
+        context.change(DELETE_BACKUPS, new Change(name, "", ""), () -> service.deleteSeries(name));
     }
 
     private String describeStored() {

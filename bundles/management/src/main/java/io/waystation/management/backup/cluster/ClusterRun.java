@@ -5,6 +5,8 @@ import io.waystation.management.backup.repository.GroupCopy;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Set;
+
 /**
  * The progress or result of one attempt to back up the cluster. Times are in epoch milliseconds.
  *
@@ -35,6 +37,8 @@ public record ClusterRun(
         DONE,
         /** The backup is complete and verified, but a group had no master to confirm its copy. */
         UNCONFIRMED,
+        /** Some groups could not be copied. The backup has their previous copies, if any exist. */
+        PARTIAL,
         FAILED
     }
 
@@ -73,15 +77,19 @@ public record ClusterRun(
         return new ClusterRun(id, State.FAILED, coordinator, startedMs, nowMs, 0, 0, reason, null);
     }
 
-    ClusterRun completed(ClusterBackup backup, long nowMs) {
+    ClusterRun completed(ClusterBackup backup, Set<String> failedGroups, long nowMs) {
+        State whole = backup.warnings().isEmpty() ? State.DONE : State.UNCONFIRMED;
         return new ClusterRun(
                 id,
-                backup.warnings().isEmpty() ? State.DONE : State.UNCONFIRMED,
+                failedGroups.isEmpty() ? whole : State.PARTIAL,
                 coordinator,
                 startedMs,
                 nowMs,
                 backup.groups().stream().mapToLong(GroupCopy::bytes).sum(),
-                backup.groups().stream().mapToLong(GroupCopy::bytesAdded).sum(),
+                backup.groups().stream()
+                        .filter(copy -> !failedGroups.contains(copy.group()))
+                        .mapToLong(GroupCopy::bytesAdded)
+                        .sum(),
                 String.join(" ", backup.warnings()),
                 null);
     }

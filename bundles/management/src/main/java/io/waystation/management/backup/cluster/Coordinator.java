@@ -117,7 +117,7 @@ final class Coordinator implements AutoCloseable {
                                                                     replica.state()
                                                                             == Replica.State
                                                                                     .MASTER));
-        } catch (WaystationException e) {
+        } catch (ManagementException | WaystationException e) {
             return false;
         }
     }

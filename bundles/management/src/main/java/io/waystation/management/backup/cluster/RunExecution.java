@@ -16,6 +16,7 @@ import io.waystation.spi.WaystationException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -42,6 +43,10 @@ final class RunExecution {
     private final ClusterRun run;
     private final BooleanSupplier isStopping;
     private final Map<String, GroupCopy> copies = new TreeMap<>();
+
+    /** Why each group that has no new copy could not be copied. */
+    private final Map<String, String> failures = new TreeMap<>();
+
     private List<BrokerGroup> groups = List.of();
 
     RunExecution(BackupNode node, Schedule schedule, ClusterRun run, BooleanSupplier isStopping) {
@@ -85,30 +90,56 @@ final class RunExecution {
                         .findFirst()
                         .flatMap(series::manifest);
         byte[] controllerState;
+        Set<String> copied;
         // Repeat until the copies match the groups that the controller's state lists.
         do {
-            copies.keySet().retainAll(names(groups));
             for (BrokerGroup group : groups) {
-                if (!copies.containsKey(group.name())) {
-                    copies.put(
-                            group.name(),
-                            copy(group, base.flatMap(found -> found.group(group.name()))));
+                if (!copies.containsKey(group.name()) && !failures.containsKey(group.name())) {
+                    copy(group, base.flatMap(found -> found.group(group.name())));
                 }
             }
+            copied = names(groups);
             controllerState = node.controllerState().get();
             groups = node.groups().get();
-        } while (!copies.keySet().equals(names(groups)));
+        } while (!copied.equals(names(groups)));
+        copies.keySet().retainAll(names(groups));
+        failures.keySet().retainAll(names(groups));
         if (copies.isEmpty()) {
             throw new ManagementException(
-                    Reason.FAILED, "No broker group is running; check 'waystation cluster status'");
+                    Reason.FAILED,
+                    failures.values().stream()
+                            .findFirst()
+                            .orElse(
+                                    "No broker group is running; check 'waystation cluster"
+                                            + " status'"));
         }
+        List<String> warnings = new ArrayList<>();
+        failures.forEach(
+                (group, failure) ->
+                        warnings.add(keepPrevious(series, base, group) + " " + failure));
         update(RunLedger::isRunning, ledger -> ledger, _ -> Map.of());
         return series.complete(
                 run.id(),
                 node.clusterName(),
                 run.startedMs(),
                 List.copyOf(copies.values()),
+                warnings,
                 controllerState);
+    }
+
+    /**
+     * Takes a group's copy over from the base, so that a restore never combines backups. Returns a
+     * sentence that states the result.
+     */
+    private String keepPrevious(Series series, Optional<ClusterBackup> base, String group) {
+        Optional<GroupCopy> previous =
+                base.flatMap(found -> found.group(group)).filter(series::hasAllBlobs);
+        previous.ifPresent(copy -> copies.put(group, copy));
+        return previous.map(
+                        copy ->
+                                "The backup has group %s only as of %s."
+                                        .formatted(group, Instant.ofEpochMilli(copy.timeMs())))
+                .orElse("The backup lacks group " + group + ".");
     }
 
     private static Set<String> names(List<BrokerGroup> groups) {
@@ -116,8 +147,8 @@ final class RunExecution {
     }
 
     /** Tries a group's replicas until one gives a confirmed copy, or else an unconfirmed one. */
-    private GroupCopy copy(BrokerGroup group, Optional<GroupCopy> base) {
-        List<String> failures = new ArrayList<>();
+    private void copy(BrokerGroup group, Optional<GroupCopy> base) {
+        List<String> causes = new ArrayList<>();
         GroupCopy best = null;
         for (String replica : candidates(group, base.map(GroupCopy::node).orElse(""))) {
             try {
@@ -126,7 +157,8 @@ final class RunExecution {
                                 replica,
                                 new GroupCopier.Request(run.id(), group.name(), base.orElse(null)));
                 if (copy.isConfirmed()) {
-                    return copy;
+                    best = copy;
+                    break;
                 }
                 best = best == null || copy.position() > best.position() ? copy : best;
             } catch (ManagementException e) {
@@ -136,18 +168,19 @@ final class RunExecution {
                         replica,
                         group.name(),
                         e.getMessage());
-                failures.add(replica + ": " + e.getMessage());
+                causes.add(replica + ": " + e.getMessage());
             }
         }
         if (best == null) {
-            throw new ManagementException(
-                    Reason.FAILED,
+            failures.put(
+                    group.name(),
                     "No replica of group "
                             + group.name()
                             + " could be backed up. "
-                            + String.join("; ", failures));
+                            + String.join("; ", causes));
+        } else {
+            copies.put(group.name(), best);
         }
-        return best;
     }
 
     /**
@@ -192,7 +225,7 @@ final class RunExecution {
                 publishedNs = nowNs;
                 publish(
                         new ClusterRun.Progress(
-                                copies.size(),
+                                copies.size() + failures.size(),
                                 groups.size(),
                                 request.group(),
                                 replica,
@@ -222,7 +255,13 @@ final class RunExecution {
         try {
             Pruning plan = Pruning.plan(series, run.id(), schedule.keep());
             // The plan is valid only if no later run had started by now.
-            update(RunExecution::isNewest, ledger -> ledger, _ -> Map.of());
+            update(
+                    RunExecution::isNewest,
+                    ledger -> ledger,
+                    shared -> {
+                        node.requireNoRestore(shared);
+                        return Map.of();
+                    });
             plan.execute();
             return Optional.empty();
         } catch (ManagementException e) {
@@ -236,18 +275,29 @@ final class RunExecution {
     }
 
     private ClusterRun recordBackup(ClusterBackup backup) {
-        ClusterRun ended = run.completed(backup, node.clock().millis());
-        boolean isGood = backup.warnings().isEmpty();
-        List<String> reported =
-                backup.groups().stream()
-                        .filter(copy -> isGood || !copy.isConfirmed())
-                        .map(GroupCopy::group)
-                        .toList();
+        ClusterRun ended = run.completed(backup, failures.keySet(), node.clock().millis());
+        Map<Boolean, List<String>> bySuccess =
+                names(groups).stream()
+                        .collect(
+                                Collectors.partitioningBy(
+                                        group ->
+                                                !failures.containsKey(group)
+                                                        && backup.group(group)
+                                                                .filter(GroupCopy::isConfirmed)
+                                                                .isPresent()));
         update(
                 RunLedger::isRunning,
-                ledger -> (isGood ? ledger.withVerified(backup) : ledger).with(ended),
-                shared -> LastBackups.changes(shared, reported, isGood, ended.endedMs()));
-        LOG.info("Cluster backup {} is complete. {}", backup.id(), ended.message());
+                ledger -> ledger.withVerified(backup).with(ended),
+                shared -> {
+                    Map<String, String> changes = new TreeMap<>();
+                    bySuccess.forEach(
+                            (isSuccess, names) ->
+                                    changes.putAll(
+                                            LastBackups.changes(
+                                                    shared, names, isSuccess, ended.endedMs())));
+                    return changes;
+                });
+        LOG.info("Cluster backup {} ended as {}. {}", backup.id(), ended.state(), ended.message());
         node.audit().accept(ended);
         return ended;
     }

@@ -2,6 +2,7 @@ package io.waystation.management.backup.cluster;
 
 import io.waystation.controller.KeyValues;
 import io.waystation.management.backup.repository.ClusterBackup;
+import io.waystation.management.backup.repository.GroupCopy;
 
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -16,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * The shared history of cluster backups. Immutable.
  *
- * @param verified the groups of the newest good backup
+ * @param verified the newest confirmed copy of each group
  * @param isTargetNew whether no run has started since the target or its passphrase changed
  * @param runs the latest runs, oldest first; only the last one can be in progress
  */
@@ -59,7 +60,7 @@ record RunLedger(List<VerifiedGroup> verified, boolean isTargetNew, List<Cluster
         long dueMs =
                 switch (last.state()) {
                     case RUNNING, DONE -> last.startedMs() + intervalMs;
-                    case UNCONFIRMED, FAILED ->
+                    case UNCONFIRMED, PARTIAL, FAILED ->
                             last.endedMs() + Math.min(intervalMs, RETRY_DELAY_MS_MAX);
                 };
         // A run that a wrong clock dated far in the future must not suspend the schedule.
@@ -105,18 +106,22 @@ record RunLedger(List<VerifiedGroup> verified, boolean isTargetNew, List<Cluster
                 .interrupted("Cancelled, because the schedule was changed", nowMs);
     }
 
+    /** Records a backup's confirmed copies. A group with an unconfirmed one keeps its entry. */
     RunLedger withVerified(ClusterBackup backup) {
-        return new RunLedger(
-                backup.groups().stream()
-                        .map(
-                                copy ->
-                                        new VerifiedGroup(
-                                                copy.group(),
-                                                copy.timeMs(),
-                                                copy.node(),
-                                                copy.bytes()))
-                        .toList(),
-                isTargetNew,
-                runs);
+        List<VerifiedGroup> next = new ArrayList<>();
+        for (GroupCopy copy : backup.groups()) {
+            if (copy.isConfirmed()) {
+                next.add(new VerifiedGroup(copy.group(), copy.timeMs(), copy.node(), copy.bytes()));
+            } else {
+                verified.stream()
+                        .filter(known -> known.group().equals(copy.group()))
+                        .forEach(next::add);
+            }
+        }
+        return new RunLedger(next, isTargetNew, runs);
+    }
+
+    RunLedger withoutVerified() {
+        return new RunLedger(List.of(), isTargetNew, runs);
     }
 }

@@ -1,7 +1,7 @@
 package io.waystation.management.backup.cluster;
 
 /**
- * A broker group's copy in the newest good cluster backup.
+ * A broker group's newest confirmed copy in a cluster backup.
  *
  * @param takenMs when the copy began, in epoch milliseconds; 0 if no verified copy is known
  * @param node the node whose replica was copied; empty if no verified copy is known

@@ -74,14 +74,72 @@ public final class BackupRepository implements AutoCloseable {
                 continue;
             }
             for (String run : series.get().runs()) {
-                series.get()
-                        .manifest(run)
-                        .ifPresentOrElse(
-                                backups::add, () -> unreadable.add(missing(name + "/" + run)));
+                try {
+                    series.get()
+                            .manifest(run)
+                            .ifPresentOrElse(
+                                    backups::add, () -> unreadable.add(missing(name + "/" + run)));
+                } catch (ManagementException e) {
+                    // A cluster that shares the target may run a newer release.
+                    if (e.reason() != Reason.CONFLICT) {
+                        throw e;
+                    }
+                    unreadable.add(e.getMessage());
+                }
             }
         }
         backups.sort(Comparator.comparing(ClusterBackup::run).reversed());
         return new Listing(List.copyOf(backups), List.copyOf(unreadable));
+    }
+
+    /** Lists the series of all clusters, whatever their passphrases. */
+    public List<StoredSeries> listSeries() {
+        List<StoredSeries> all = new ArrayList<>();
+        for (String name :
+                store.roots().stream().filter(SERIES.asMatchPredicate()).sorted().toList()) {
+            List<String> manifests = manifests(name);
+            if (!manifests.isEmpty() || !blobs(name).isEmpty()) {
+                String newest = manifests.isEmpty() ? "" : manifests.getLast();
+                all.add(
+                        new StoredSeries(
+                                name,
+                                name.contains("."),
+                                manifests.size(),
+                                newest.substring(newest.lastIndexOf('/') + 1)));
+            }
+        }
+        return all;
+    }
+
+    /**
+     * Deletes a series, manifests first, and no other file in its directory. It needs no
+     * passphrase, and can be repeated after an interruption.
+     *
+     * @throws ManagementException NOT_FOUND if there is no such series
+     */
+    public void deleteSeries(String name) {
+        if (listSeries().stream().noneMatch(series -> series.name().equals(name))) {
+            throw ManagementException.notFound("backup series", name);
+        }
+        manifests(name).forEach(store::delete);
+        blobs(name).forEach(store::delete);
+    }
+
+    private List<String> manifests(String series) {
+        return keys(series + "/backups", Series.RUN.pattern());
+    }
+
+    private List<String> blobs(String series) {
+        return keys(series + "/data", Series.RUN + "/[0-9a-f-]{36}");
+    }
+
+    private List<String> keys(String directory, String pattern) {
+        return store.list(directory).stream()
+                .filter(
+                        Pattern.compile(Pattern.quote(directory + "/") + pattern)
+                                .asMatchPredicate())
+                .sorted()
+                .toList();
     }
 
     /**

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.regex.Pattern;
 
 /**
@@ -91,6 +92,17 @@ public record BackupTarget(
 
     String bucket() {
         return BUCKET.matcher(location).replaceFirst("$1");
+    }
+
+    /**
+     * Returns whether requests name the bucket in the host. The client does not do so for a name
+     * with a dot, and would then contact the parent domain instead of the endpoint.
+     */
+    boolean hasBucketInHost() {
+        String host = Objects.requireNonNull(URI.create(endpoint).getHost());
+        return host.startsWith(bucket() + ".")
+                && !bucket().contains(".")
+                && !host.matches("[0-9.]+");
     }
 
     /** Returns the prefix of all keys in the bucket, which is empty or ends with a slash. */

@@ -17,8 +17,8 @@ public record Blob(String name, int bytes, String sha256) {
 
     /** Rejects a name that could lead out of the series. */
     public Blob {
-        if (!NAME.matcher(name).matches()) {
-            throw new IllegalArgumentException("Invalid object name");
+        if (!NAME.matcher(name).matches() || bytes < 0) {
+            throw new IllegalArgumentException("Invalid object name or size");
         }
     }
 

@@ -53,13 +53,16 @@ final class BucketStore implements ObjectStore {
 
     private BucketStore(BackupTarget target) {
         this.target = target;
-        String hostPrefix = "://" + target.bucket() + ".";
+        String server =
+                target.hasBucketInHost()
+                        ? target.endpoint().replace("://" + target.bucket() + ".", "://")
+                        : target.endpoint();
         http = httpClient(target.caCertificate());
         client =
                 S3Client.builder()
                         .httpClient(http)
-                        .endpointOverride(URI.create(target.endpoint().replace(hostPrefix, "://")))
-                        .forcePathStyle(!target.endpoint().contains(hostPrefix))
+                        .endpointOverride(URI.create(server))
+                        .forcePathStyle(!target.hasBucketInHost())
                         .region(Region.of(target.region()))
                         .credentialsProvider(
                                 StaticCredentialsProvider.create(

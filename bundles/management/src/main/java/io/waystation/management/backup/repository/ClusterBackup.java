@@ -1,6 +1,7 @@
 package io.waystation.management.backup.repository;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -8,6 +9,8 @@ import java.util.Optional;
  *
  * @param id {@code SERIES/TIME}, which is unique within a target
  * @param startedMs when the backup began, in epoch milliseconds
+ * @param groups the copies. A group that the run could not copy has its copy from the previous
+ *     backup, or none
  * @param controller the controller's state
  * @param warnings what the backup may lack; empty if every group was confirmed to be current
  */
@@ -21,6 +24,7 @@ public record ClusterBackup(
         Blob controller,
         List<String> warnings) {
     public ClusterBackup {
+        Objects.requireNonNull(controller);
         groups = List.copyOf(groups);
         warnings = List.copyOf(warnings);
     }

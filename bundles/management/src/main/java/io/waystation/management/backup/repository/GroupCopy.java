@@ -1,5 +1,9 @@
 package io.waystation.management.backup.repository;
 
+import io.waystation.spi.GroupName;
+
+import java.util.Objects;
+
 /**
  * One broker group in a cluster backup.
  *
@@ -20,4 +24,11 @@ public record GroupCopy(
         long bytes,
         long bytesAdded,
         boolean isConfirmed,
-        Blob index) {}
+        Blob index) {
+    /** Rejects a name that is no group's, because a restore uses it as a directory. */
+    public GroupCopy {
+        group = new GroupName(group).value();
+        Objects.requireNonNull(strategy);
+        Objects.requireNonNull(index);
+    }
+}

@@ -26,7 +26,8 @@ public final class Pruning {
 
     /**
      * Plans to keep the newest backup, and all backups up to the {@code keep} newest good ones. A
-     * backup is good if it has no warning and none of its objects is missing.
+     * backup is good if it has no warning and none of its objects is missing. An older backup with
+     * a warning is kept only if it has a group's newest confirmed copy.
      *
      * @param run the current run; its objects and those of later runs are never deleted
      */
@@ -36,12 +37,19 @@ public final class Pruning {
         Set<String> needed = new HashSet<>();
         Set<String> damagedRuns = new HashSet<>();
         List<String> paths = new ArrayList<>();
+        Set<String> covered = new HashSet<>();
         boolean hasNewest = false;
         int good = 0;
         for (String each : runs) {
             Optional<ClusterBackup> backup = good < keep ? series.manifest(each) : Optional.empty();
             boolean hasWarning = backup.filter(found -> !found.warnings().isEmpty()).isPresent();
-            if (good >= keep || (hasWarning && hasNewest)) {
+            List<String> confirmed =
+                    backup.stream()
+                            .flatMap(found -> found.groups().stream())
+                            .filter(GroupCopy::isConfirmed)
+                            .map(GroupCopy::group)
+                            .toList();
+            if (good >= keep || (hasWarning && hasNewest && covered.containsAll(confirmed))) {
                 paths.add("backups/" + each);
                 continue;
             }
@@ -55,6 +63,7 @@ public final class Pruning {
                 damagedRuns.add(each);
             } else if (each.compareTo(run) <= 0) {
                 hasNewest = true;
+                covered.addAll(confirmed);
                 good += hasWarning ? 0 : 1;
             }
         }

@@ -35,7 +35,7 @@ public final class Series {
 
     private static final String FORMAT = "waystation-cluster-backup ";
     private static final int VERSION = 1;
-    private static final Pattern RUN = Pattern.compile("[0-9]{8}T[0-9]{6}Z");
+    static final Pattern RUN = Pattern.compile("[0-9]{8}T[0-9]{6}Z");
     private static final ObjectMapper JSON =
             new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
@@ -51,7 +51,8 @@ public final class Series {
         name = key == null ? clusterId : clusterId + "." + key.id();
     }
 
-    String name() {
+    /** Returns the series' directory in the target. */
+    public String name() {
         return name;
     }
 
@@ -81,25 +82,30 @@ public final class Series {
         }
         if (Integer.parseInt(lines[0].substring(FORMAT.length())) > VERSION) {
             throw new ManagementException(
-                    Reason.INVALID,
+                    Reason.CONFLICT,
                     "The backup %s/%s was written by a newer release; upgrade this node"
                             .formatted(name, run));
         }
         return Optional.of(lines[2].getBytes(StandardCharsets.UTF_8))
                 .filter(json -> Blob.sha256(json).equals(lines[1]))
                 .flatMap(json -> parse(json, ClusterBackup.class))
-                .filter(backup -> backup.id().equals(name + "/" + run));
+                .filter(backup -> (name + "/" + run).equals(backup.id()))
+                .filter(backup -> clusterId.equals(backup.clusterId()))
+                .filter(backup -> backup.isEncrypted() == (key != null));
     }
 
     /**
      * Completes a backup. Checks that all its blobs exist, stores the controller's state, and
      * writes the manifest last.
+     *
+     * @param failures one sentence for each group that this run could not copy
      */
     public ClusterBackup complete(
             String run,
             String clusterName,
             long startedMs,
             List<GroupCopy> groups,
+            List<String> failures,
             byte[] controllerState) {
         ClusterBackup backup =
                 new ClusterBackup(
@@ -110,9 +116,11 @@ public final class Series {
                         key != null,
                         groups,
                         add(run, controllerState),
-                        groups.stream()
-                                .filter(copy -> !copy.isConfirmed())
-                                .map(Series::warning)
+                        Stream.concat(
+                                        failures.stream(),
+                                        groups.stream()
+                                                .filter(copy -> !copy.isConfirmed())
+                                                .map(Series::warning))
                                 .toList());
         Set<String> needed = new HashSet<>();
         if (!collectBlobs(backup, needed)
@@ -154,8 +162,19 @@ public final class Series {
         return isComplete;
     }
 
+    /** Returns whether all blobs of a copy exist. It does not read them. */
+    public boolean hasAllBlobs(GroupCopy copy) {
+        Set<String> stored = names("data").collect(Collectors.toSet());
+        return index(copy)
+                .filter(index -> index.blobs().map(Blob::name).allMatch(stored::contains))
+                .isPresent();
+    }
+
     Optional<GroupIndex> index(GroupCopy copy) {
-        return read(copy.index()).flatMap(json -> parse(json, GroupIndex.class));
+        // A restore checks the free disk space against the size in the manifest.
+        return read(copy.index())
+                .flatMap(json -> parse(json, GroupIndex.class))
+                .filter(index -> index.blobs().mapToLong(Blob::bytes).sum() == copy.bytes());
     }
 
     /** Stores a new blob, and verifies it by reading it back. */
@@ -168,6 +187,7 @@ public final class Series {
     /** Returns a blob's content, or empty if it is missing or damaged. */
     Optional<byte[]> read(Blob blob) {
         return get("data/" + blob.name())
+                .filter(content -> content.length == blob.bytes())
                 .filter(content -> Blob.sha256(content).equals(blob.sha256()));
     }
 

@@ -97,6 +97,83 @@ final class BackupRepositoryTest {
     }
 
     @Test
+    void aBackupWithAWarningIsKeptWhileItHasAGroupsNewestConfirmedCopy() throws IOException {
+        Series series = series(CLUSTER, "");
+        complete(series, 1, upload(series, 1, true, bytes("older")), "Lacks g2.");
+        ClusterBackup partial =
+                complete(series, 2, upload(series, 2, true, bytes("good")), "Lacks g2.");
+        backUp(series, 3, false, bytes("unconfirmed"));
+        Pruning.plan(series, run(3), 1).execute();
+        assertEquals(List.of(run(3), run(2)), series.runs());
+        assertEquals("good", Files.readString(download("", partial).resolve("d/0")));
+    }
+
+    @Test
+    void deletingASeriesNeedsNoPassphraseAndSparesAllOtherFiles() throws IOException {
+        backUp(series(CLUSTER, ""), 1, true, bytes("kept"));
+        Series old = series("cluster-b", "");
+        backUp(old, 2, true, bytes("old"));
+        Files.move(root.resolve("cluster-b"), root.resolve("cluster-b.0123456789abcdef"));
+        Path unrelated = Files.createDirectories(root.resolve("node/data")).resolve("file");
+        Files.writeString(unrelated, "no backup");
+        StoredSeries kept = new StoredSeries(CLUSTER, false, 1, run(1));
+        StoredSeries encrypted = new StoredSeries("cluster-b.0123456789abcdef", true, 1, run(2));
+        assertEquals(List.of(kept, encrypted), open("").listSeries());
+
+        for (String name : List.of("node", "..", "")) {
+            assertFails("backup series", () -> open("").deleteSeries(name));
+        }
+        open("").deleteSeries(encrypted.name());
+        assertEquals(List.of(kept), open("").listSeries());
+        assertTrue(Files.exists(unrelated));
+    }
+
+    @Test
+    void aManifestOfANewerReleaseHidesNoOtherBackup() throws IOException {
+        ClusterBackup own = backUp(series(CLUSTER, ""), 1, true, bytes("own"));
+        new DirectoryStore(root)
+                .put("cluster-b/backups/" + run(2), bytes("waystation-cluster-backup 2\nhash\n{}"));
+        BackupRepository.Listing listing = open("").list();
+        assertEquals(List.of(own), listing.backups());
+        assertTrue(listing.unreadable().getFirst().contains("newer release"));
+    }
+
+    @Test
+    void aManifestWithAFalseNameOrSizeIsDamaged() throws IOException {
+        Series series = series(CLUSTER, "");
+        ClusterBackup backup = backUp(series, 1, true, bytes("1234567"));
+        rewriteManifest(backup, "\"bytes\":7,", "\"bytes\":1,");
+        assertFails("missing or damaged", () -> download("", backup));
+        for (List<String> edit :
+                List.of(
+                        List.of("\"g1\"", "\"../g1\""),
+                        List.of("\"isEncrypted\":false", "\"isEncrypted\":true"))) {
+            rewriteManifest(backup, edit.getFirst(), edit.getLast());
+            assertEquals(Optional.empty(), series.manifest(run(1)));
+        }
+    }
+
+    private void rewriteManifest(ClusterBackup backup, String from, String to) throws IOException {
+        String json = new String(Series.json(backup), StandardCharsets.UTF_8).replace(from, to);
+        Files.writeString(
+                root.resolve(CLUSTER + "/backups/" + backup.run()),
+                "waystation-cluster-backup 1\n" + Blob.sha256(bytes(json)) + "\n" + json);
+    }
+
+    @Test
+    void theBucketLeavesTheEndpointsHostOnlyIfTheClientPutsItBack() {
+        assertTrue(bucket("s3://backups", "https://backups.s3.example.com").hasBucketInHost());
+        assertFalse(bucket("s3://my.backups", "https://my.backups.example.com").hasBucketInHost());
+        assertFalse(bucket("s3://127", "http://127.0.0.1").hasBucketInHost());
+    }
+
+    private static ClusterBackup complete(
+            Series series, int number, GroupCopy copy, String failure) {
+        return series.complete(
+                run(number), "C", number, List.of(copy), List.of(failure), bytes("controller"));
+    }
+
+    @Test
     void aPlanThatIsExecutedLateSparesLaterBackups() throws IOException {
         Series series = series(CLUSTER, "");
         backUp(series, 1, true, bytes("shared"), bytes("returns"));
@@ -121,7 +198,7 @@ final class BackupRepositoryTest {
                                 .name());
         assertFails(
                 "are missing",
-                () -> series.complete(run(1), "C", 1, List.of(copy), bytes("state")));
+                () -> series.complete(run(1), "C", 1, List.of(copy), List.of(), bytes("state")));
         assertEquals(List.of(), series.runs());
     }
 
@@ -239,6 +316,7 @@ final class BackupRepositoryTest {
                 "C",
                 number,
                 List.of(upload(series, number, isConfirmed, files)),
+                List.of(),
                 bytes("controller"));
     }
 
