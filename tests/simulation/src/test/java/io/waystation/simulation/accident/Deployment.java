@@ -8,7 +8,6 @@ import io.waystation.simulation.embedded.EmbeddedNode;
 import io.waystation.simulation.embedded.NodeApi;
 import io.waystation.simulation.embedded.Partitions;
 import io.waystation.spi.site.SiteConfiguration;
-import io.waystation.spi.site.SiteConfigurations;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -137,10 +136,8 @@ final class Deployment implements AutoCloseable {
         for (String peer : layout.brokers()) {
             peers.add(Layout.siteOf(peer) + "@" + route(site, peer));
         }
-        SiteConfigurations sites = node(running(layout.nodes(site)).getFirst()).sites();
-        SiteConfiguration unused =
-                sites.replace(
-                        sites.refresh().with(SiteConfiguration.NODES, String.join(",", peers)));
+        node(running(layout.nodes(site)).getFirst())
+                .changeSites(old -> old.with(SiteConfiguration.NODES, String.join(",", peers)));
     }
 
     /**

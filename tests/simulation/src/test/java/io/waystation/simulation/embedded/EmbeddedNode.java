@@ -14,9 +14,11 @@ import io.waystation.raft.engine.SofaRaftGroups;
 import io.waystation.replication.masterslave.SyncStrategy;
 import io.waystation.replication.raft.RaftStrategy;
 import io.waystation.spi.NodeId;
+import io.waystation.spi.WaystationException;
 import io.waystation.spi.mastership.Mastership;
 import io.waystation.spi.mastership.MastershipProvider;
 import io.waystation.spi.route.RouteRegistry;
+import io.waystation.spi.site.SiteConfiguration;
 import io.waystation.spi.site.SiteConfigurations;
 import io.waystation.spi.store.BackupRestores;
 import io.waystation.spi.store.GroupStoreProvider;
@@ -146,6 +148,23 @@ public final class EmbeddedNode {
     /** Returns the running node's access to its site's configuration. */
     public SiteConfigurations sites() {
         return service(SiteConfigurations.class).orElseThrow();
+    }
+
+    /**
+     * Changes the site's configuration directly. The nodes of a paired site change it too, so the
+     * function is applied again if one of them came first.
+     */
+    public SiteConfiguration changeSites(UnaryOperator<SiteConfiguration> change) {
+        while (true) {
+            SiteConfiguration seen = sites().refresh();
+            try {
+                return sites().replace(change.apply(seen));
+            } catch (WaystationException e) {
+                if (sites().refresh().revision() == seen.revision()) {
+                    throw e;
+                }
+            }
+        }
     }
 
     /** Returns a service of the running node, if it is registered. */

@@ -99,7 +99,7 @@ final class RunningSitesTest {
         }
         long revision = change("ra1", old -> paired(old, "a", keys));
         for (EmbeddedNode node : nodes.values()) {
-            await("the revision", () -> node.sites().status().appliedRevision() == revision);
+            await("the revision", () -> node.sites().status().appliedRevision() >= revision);
             await("the settings exchange", () -> node.service(SharedSettings.class).isPresent());
         }
         await("mirroring", this::isMirroring);
@@ -119,8 +119,9 @@ final class RunningSitesTest {
         start("ra1");
         start("ra2");
         await("mirroring", this::isMirroring);
-        assertEquals(revision + 1, change("ra2", SiteConfiguration::unpaired));
-        assertEquals(revision + 1, change(MIRROR, SiteConfiguration::unpaired));
+        // The sites have stored each other's node ids meanwhile, in further revisions.
+        assertTrue(change("ra2", SiteConfiguration::unpaired) > revision);
+        assertTrue(change(MIRROR, SiteConfiguration::unpaired) > revision);
         await("a send", this::isAcceptedByA);
         assertFalse(isAccepted(MIRROR));
         assertEquals(Optional.empty(), mirror.service(DisasterRecovery.class));
@@ -173,8 +174,7 @@ final class RunningSitesTest {
     }
 
     private long change(String name, UnaryOperator<SiteConfiguration> change) {
-        var sites = nodes.get(name).sites();
-        return sites.replace(change.apply(sites.refresh())).revision();
+        return nodes.get(name).changeSites(change).revision();
     }
 
     private SiteStatus status(String name) {
