@@ -3,6 +3,7 @@ package io.waystation.management.service;
 import io.waystation.management.ManagementException;
 import io.waystation.management.auth.Session;
 import io.waystation.management.rpc.NodeCalls;
+import io.waystation.management.site.FormerCopies;
 import io.waystation.management.site.LocalSite;
 import io.waystation.management.site.SiteAgent;
 import io.waystation.spi.WaystationException;
@@ -73,6 +74,7 @@ public final class SiteService implements SiteMessageHandler {
                 calls,
                 configurations,
                 topology.self().endpoints().host() + ":" + settings.dr_port());
+        FormerCopies.serve(calls, context);
         subscription = configurations.subscribe("the changes of the sites", this::startIfLinked);
     }
 

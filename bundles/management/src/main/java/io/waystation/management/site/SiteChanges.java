@@ -323,6 +323,28 @@ public final class SiteChanges {
     }
 
     @Endpoint(
+            route = "GET /dr/promote",
+            action = "UNPAIR_SITES",
+            summary = "Previews making the copies of groups that are no longer mirrored writable")
+    public SitePlan previewPromote(@Default("") String group) {
+        return context.preview(UNPAIR_SITES, () -> new FormerCopies(local, group).plan());
+    }
+
+    /**
+     * Makes a copy that unpairing has left read-only writable; all of them if the group is empty.
+     */
+    @Endpoint(
+            route = "POST /dr/promote",
+            action = "UNPAIR_SITES",
+            summary = "Makes the copies of groups that are no longer mirrored writable")
+    public Result promote(@Default("") String group) {
+        return context.apply(
+                UNPAIR_SITES,
+                new Change(group.isEmpty() ? "all groups" : group, "read-only", "writable"),
+                () -> new Result(new FormerCopies(local, group).promote(), "", ""));
+    }
+
+    @Endpoint(
             route = "GET /dr/continue-alone",
             action = "CONTINUE_ALONE",
             summary = "Previews continuing after the loss of the other site and the witness")

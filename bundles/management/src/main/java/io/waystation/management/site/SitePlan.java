@@ -32,6 +32,9 @@ public record SitePlan(List<Step> steps, List<String> obstacles) {
         BECOME_WITNESS("This node becomes the witness of the sites at %s."),
         KEEP_SERVING("Group %s continues at site %s, without a mirror."),
         KEEP_COPY("Site %s keeps its copy of group %s, which refuses clients. Nothing is deleted."),
+        PROMOTE_COPY(
+                "Group %s accepts clients here, independently of site %s. The two copies are never"
+                        + " merged, so give each client the name servers of one site only."),
         UNPAIR("The link closes, and both sites forget its key and settings."),
         UNPAIR_ALONE(
                 "Site %s is unreachable and is not changed. If it returns, keep clients away from"

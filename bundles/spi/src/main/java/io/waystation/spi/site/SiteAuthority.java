@@ -162,6 +162,15 @@ public interface SiteAuthority {
     }
 
     /**
+     * Makes the read-only copy of a group that is no longer mirrored writable. The log continues
+     * after a gap and under a new id, so if the sites are paired again, neither log replaces the
+     * other by itself.
+     */
+    default CompletableFuture<LogPoint> detach() {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException("detach"));
+    }
+
+    /**
      * Durably marks this site's log as {@link SiteRole#STALE}, so that it waits to be replaced with
      * a snapshot. If this site is a primary, it must be paused.
      *

@@ -126,6 +126,30 @@ final class SiteChangesTest {
     }
 
     @Test
+    void aFormerMirrorIsPromotedAndDoesNotFenceTheOtherSiteWhenPairedAgain() throws Exception {
+        pair();
+        assertRefused(
+                "no such read-only copy", () -> nodes.api("b1").post("/dr/promote", Map.of()));
+        nodes.api("a1").post("/dr/unpair", Map.of());
+        nodes.await("the end", () -> nodes.configuration("b1").keys().isEmpty());
+        assertFalse(nodes.accepts("b1"));
+        assertRefused(
+                "no such read-only copy", () -> nodes.api("a1").post("/dr/promote", Map.of()));
+
+        assertEquals(
+                "PROMOTE_COPY", nodes.api("b1").get("/dr/promote").at("/steps/0/kind").asText());
+        nodes.api("b1").post("/dr/promote", Map.of());
+        nodes.await("a send at the former mirror", () -> nodes.accepts("b1"));
+        assertTrue(nodes.accepts("a1"));
+
+        nodes.api("b1").asAdministrator().post("/dr/join", Map.of("token", nodes.invite(Map.of())));
+        nodes.await(
+                "the alarm",
+                () -> nodes.api("a1").get("/alarms").toString().contains("SPLIT_BRAIN"));
+        assertTrue(nodes.accepts("a1"));
+    }
+
+    @Test
     void aMirrorTakesClusterBackups(@TempDir Path target) throws Exception {
         nodes.startStandalone("a1", "b1");
         nodes.administrator("b1")

@@ -116,6 +116,13 @@ record ChangeDialogs(ConsoleView view) {
                 });
     }
 
+    void promoteCopies() {
+        SiteChanges changes = changes();
+        open(
+                new PlanForm(view, "promote-copies"),
+                () -> request(() -> changes.previewPromote(""), () -> changes.promote("")));
+    }
+
     void continueAlone() {
         SiteChanges changes = changes();
         String lost = changes.overview().otherSite();

@@ -113,6 +113,7 @@ public final class SitesView extends LiveView<SitesView.Snapshot> {
                                 withSelected(
                                         links.selectedIn(grid),
                                         link -> dialogs.changeGroup(link.group()))),
+                offer(unpair, "promote-copies", SitesView::mayHaveCopies, dialogs::promoteCopies),
                 offer(
                         unpair,
                         "cancel-pairing",
@@ -129,6 +130,11 @@ public final class SitesView extends LiveView<SitesView.Snapshot> {
                 offer(SiteChanges.ROTATE_LINK_KEY, "rotate-link-key", paired, dialogs::rotateKey),
                 offer(SiteChanges.CONTINUE_ALONE, "continue-alone", paired, dialogs::continueAlone),
                 offer(unpair, "unpair", paired, () -> dialogs.unpair("unpair")));
+    }
+
+    private static boolean mayHaveCopies(SiteOverview overview) {
+        return !overview.site().isEmpty()
+                && overview.groups().stream().anyMatch(group -> !group.mirrored());
     }
 
     private static Predicate<SiteOverview> in(State state) {

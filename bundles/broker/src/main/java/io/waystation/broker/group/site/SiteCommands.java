@@ -147,7 +147,28 @@ final class SiteCommands implements SiteAuthority {
         return call(result -> takeOver(promotion, result));
     }
 
+    @Override
+    public CompletableFuture<LogPoint> detach() {
+        return call(
+                result -> {
+                    SiteSetup setup = fence.setup();
+                    Check.input(setup.isKnown() && !setup.hasPeer(), "The group is still mirrored");
+                    Check.input(!fence.isOwner(), "The group already accepts writes");
+                    int epoch = state.epoch().number();
+                    long logId = environment.random().nextLong();
+                    startEpoch(
+                            new Promotion(epoch, logId, Math.max(epoch, fence.peerEpoch()) + 1, 0),
+                            logId,
+                            result);
+                });
+    }
+
     private void takeOver(Promotion promotion, CompletableFuture<LogPoint> result) {
+        SiteEpoch last = state.epoch();
+        startEpoch(promotion, last.isLinked() ? last.logId() : promotion.logId(), result);
+    }
+
+    private void startEpoch(Promotion promotion, long logId, CompletableFuture<LogPoint> result) {
         SiteEpoch last = state.epoch();
         Check.input(
                 last.number() == promotion.epoch(),
@@ -168,7 +189,7 @@ final class SiteCommands implements SiteAuthority {
         write(
                 SiteEntry.starting(
                         new SiteEpoch(
-                                last.isLinked() ? last.logId() : promotion.logId(),
+                                logId,
                                 promotion.nextEpoch(),
                                 fence.setup().site(),
                                 used + gaps * FAILOVER_GAP,

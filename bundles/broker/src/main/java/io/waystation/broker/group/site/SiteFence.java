@@ -236,6 +236,10 @@ public final class SiteFence {
         endStartupWait();
     }
 
+    int peerEpoch() {
+        return peer.epoch;
+    }
+
     void observeFeatureLevel(int level) {
         peerFeatureLevel = level;
     }

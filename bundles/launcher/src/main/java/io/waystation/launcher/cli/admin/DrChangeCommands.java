@@ -12,6 +12,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -256,6 +258,24 @@ final class DrChangeCommands {
         @Override
         public void run(ApiClient client) {
             submit(client, "/dr/unpair", "?force=" + force, Map.of("force", force));
+        }
+    }
+
+    @Command(
+            name = "promote",
+            description =
+                    "Makes the read-only copies of groups that are no longer mirrored writable.")
+    static final class Promote extends Previewed {
+        @Option(names = "--group", paramLabel = "GROUP", description = "Promotes only this group.")
+        private String group = "";
+
+        @Override
+        public void run(ApiClient client) {
+            submit(
+                    client,
+                    "/dr/promote",
+                    "?group=" + URLEncoder.encode(group, StandardCharsets.UTF_8),
+                    Map.of("group", group));
         }
     }
 }

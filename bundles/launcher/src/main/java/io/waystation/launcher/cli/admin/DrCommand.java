@@ -38,6 +38,7 @@ import java.util.function.Supplier;
             DrChangeCommands.RotateKey.class,
             DrChangeCommands.ContinueAlone.class,
             DrChangeCommands.Unpair.class,
+            DrChangeCommands.Promote.class,
             DrCommand.Switchover.class,
             DrCommand.Failover.class,
             DrCommand.Reseed.class
