@@ -162,6 +162,19 @@ record Separation(LocalSite local, SiteExchange.View view) {
                                 TreeMap::new));
     }
 
+    /** Returns the site's state without the witness, and with the given {@link #waivers}. */
+    static SiteLedger dropWitness(SiteLedger site, Map<String, String> waivers) {
+        // The groups and the primary are included, because this may replace a half-done change.
+        Map<String, String> values =
+                Map.of(
+                        SiteConfiguration.WITNESS, "",
+                        SiteConfiguration.GROUPS,
+                                site.configuration().text(SiteConfiguration.GROUPS),
+                        SiteConfiguration.PRIMARY, site.configuration().primary());
+        return site.adopt(site.change().force(site.site(), SiteChange.Kind.SETTINGS, values))
+                .stamp(waivers, System.currentTimeMillis());
+    }
+
     private boolean isPrimaryHere(DisasterRecovery.LinkState link) {
         return link.primary().equals(view.ledger().site());
     }

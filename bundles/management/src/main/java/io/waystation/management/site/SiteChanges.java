@@ -382,24 +382,12 @@ public final class SiteChanges {
                     SiteLedger alone =
                             local.update(
                                     site ->
-                                            dropWitness(
+                                            Separation.dropWitness(
                                                     ChangeRunner.requireLink(site),
                                                     separation.waivers()));
                     SiteReport unusedApplied = local.report(alone);
                     Sites.failOverAll(local.link().orElseThrow(), alone.site());
                     return new Result(plan, "site " + other, "");
                 });
-    }
-
-    private static SiteLedger dropWitness(SiteLedger site, Map<String, String> waivers) {
-        // The groups and the primary are included, because this may replace a half-done change.
-        Map<String, String> values =
-                Map.of(
-                        SiteConfiguration.WITNESS, "",
-                        SiteConfiguration.GROUPS,
-                                site.configuration().text(SiteConfiguration.GROUPS),
-                        SiteConfiguration.PRIMARY, site.configuration().primary());
-        return site.adopt(site.change().force(site.site(), SiteChange.Kind.SETTINGS, values))
-                .stamp(waivers, System.currentTimeMillis());
     }
 }
