@@ -46,6 +46,14 @@ public record Account(
                 Long.toString(secretsVersion));
     }
 
+    /**
+     * Identifies this account's current credentials. The version alone is not enough, because an
+     * account of the same name from the other site or from a backup can have the same version.
+     */
+    String credentials() {
+        return secretsVersion + "/" + passwordHash;
+    }
+
     Account afterFailure(int newFailures, long newLockedUntilMs) {
         return new Account(name, role, passwordHash, newFailures, newLockedUntilMs, secretsVersion);
     }

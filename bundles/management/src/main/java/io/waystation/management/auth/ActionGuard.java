@@ -119,8 +119,7 @@ public final class ActionGuard {
      * since sign-in.
      */
     public Optional<Account> account(Session session) {
-        return accounts.find(session.who())
-                .filter(account -> account.secretsVersion() == session.secretsVersion());
+        return accounts.find(session.who()).filter(session::belongsTo);
     }
 
     private boolean permits(Session session, Action action, Role required) {

@@ -83,7 +83,7 @@ public final class ResumeToken {
                 new Ticket(
                         SecretFile.random(),
                         account.name(),
-                        secrets(account),
+                        account.credentials(),
                         clock.millis() + VALID_MS);
         SecretFile.write(file, issued.text());
         return issued.secret();
@@ -104,10 +104,6 @@ public final class ResumeToken {
         long untilMs = Math.min(known.untilMs(), clock.millis() + REUSE_MS);
         ticket = new Ticket(known.secret(), known.name(), known.secrets(), untilMs);
         return accounts.apply(known.name())
-                .filter(account -> secrets(account).equals(known.secrets()));
-    }
-
-    private static String secrets(Account account) {
-        return account.secretsVersion() + "/" + account.passwordHash();
+                .filter(account -> account.credentials().equals(known.secrets()));
     }
 }

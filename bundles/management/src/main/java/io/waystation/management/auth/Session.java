@@ -15,15 +15,12 @@ public final class Session {
      */
     public static final String LOCAL_USER = "(local)";
 
-    private static final long LOCAL_VERSION = -1;
-    private static final long DELEGATED_VERSION = -2;
-
     private final String id;
     private final String who;
     private final String from;
     private final long sinceMs;
     private final @Nullable Role tokenRole;
-    private volatile long secretsVersion;
+    private volatile String credentials;
     private volatile long usedMs;
     private volatile boolean ended;
 
@@ -33,13 +30,13 @@ public final class Session {
      * @param from the address from which the user signed in
      */
     Session(String id, Account account, String from, long nowMs) {
-        this(id, account.name(), account.secretsVersion(), from, nowMs, null);
+        this(id, account.name(), account.credentials(), from, nowMs, null);
     }
 
     private Session(
             String id,
             String who,
-            long secretsVersion,
+            String credentials,
             String from,
             long nowMs,
             @Nullable Role tokenRole) {
@@ -49,14 +46,14 @@ public final class Session {
         this.from = from;
         sinceMs = nowMs;
         usedMs = nowMs;
-        this.secretsVersion = secretsVersion;
+        this.credentials = credentials;
     }
 
     /**
      * Creates a session for a caller that has authenticated as the node's operating-system user.
      */
     static Session local(String id, String from, long nowMs) {
-        return new Session(id, LOCAL_USER, LOCAL_VERSION, from, nowMs, null);
+        return new Session(id, LOCAL_USER, "", from, nowMs, null);
     }
 
     /**
@@ -64,12 +61,12 @@ public final class Session {
      * account, because account names contain no colon.
      */
     public static Session ofToken(ApiToken token, String from, long nowMs) {
-        return new Session("", "token:" + token.name(), 0, from, nowMs, token.role());
+        return new Session("", "token:" + token.name(), "", from, nowMs, token.role());
     }
 
     /** Creates a session for one request that another node has authenticated. */
     public static Session delegated(String who, Role role, String from, long nowMs) {
-        return new Session("", who, DELEGATED_VERSION, from, nowMs, role);
+        return new Session("", who, "", from, nowMs, role);
     }
 
     /** Returns the role of a delegated or API token session, or empty for other sessions. */
@@ -78,7 +75,7 @@ public final class Session {
     }
 
     boolean isLocal() {
-        return secretsVersion == LOCAL_VERSION;
+        return tokenRole == null && who.equals(LOCAL_USER);
     }
 
     /**
@@ -108,17 +105,14 @@ public final class Session {
         usedMs = nowMs;
     }
 
-    /**
-     * Returns the version that the account's credentials had at sign-in. The session becomes
-     * invalid when that version changes.
-     */
-    long secretsVersion() {
-        return secretsVersion;
+    /** Returns whether this is a session of the account, with its current role and password. */
+    boolean belongsTo(Account account) {
+        return credentials.equals(account.credentials());
     }
 
     /** Keeps this session valid after its user has changed their own password. */
     public void renew(Account account) {
-        secretsVersion = account.secretsVersion();
+        credentials = account.credentials();
     }
 
     void end() {

@@ -68,6 +68,19 @@ final class AccountsTest {
     }
 
     @Test
+    void sessionDoesNotPassToAnotherClustersAccountWithTheSameNameAndVersion() {
+        Account own = accounts.add("ada", Role.VIEWER, PASSWORD);
+        Session session = new Session("id", own, "here", clock.millis());
+        assertTrue(session.belongsTo(own.afterFailure(1, 0)));
+        assertFalse(
+                session.belongsTo(
+                        own.withSecrets(
+                                Role.ADMINISTRATOR,
+                                new Passwords(10).hash(PASSWORD),
+                                own.secretsVersion())));
+    }
+
+    @Test
     void storesOnlyPasswordHash() {
         accounts.add("ada", Role.OPERATOR, PASSWORD);
         Account account = accounts.find("ada").orElseThrow();
