@@ -11,6 +11,7 @@ import io.waystation.spi.site.SiteConfiguration;
 import io.waystation.spi.site.SiteConfigurations;
 import io.waystation.spi.site.SiteMessageHandler;
 import io.waystation.spi.topology.ClusterTopology;
+import io.waystation.spi.transport.NodeTransport;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
@@ -67,6 +68,7 @@ public final class SiteService implements SiteMessageHandler {
             @Reference ServiceReference<Management> reference,
             @Reference SiteConfigurations configurations,
             @Reference ClusterTopology topology,
+            @Reference NodeTransport transport,
             @Reference NodeCalls calls) {
         this.context = context;
         this.reference = reference;
@@ -75,7 +77,13 @@ public final class SiteService implements SiteMessageHandler {
                 configurations,
                 topology.self().endpoints().host() + ":" + settings.dr_port());
         FormerCopies.serve(calls, context);
-        subscription = configurations.subscribe("the changes of the sites", this::startIfLinked);
+        subscription =
+                configurations.subscribe(
+                        "the changes of the sites",
+                        configuration -> {
+                            startIfLinked(configuration);
+                            LocalSite.trustOtherSite(transport.tls().admin(), configuration);
+                        });
     }
 
     private synchronized void startIfLinked(SiteConfiguration configuration) {

@@ -15,6 +15,7 @@ import io.waystation.spi.site.SiteConfigurations;
 import io.waystation.spi.site.SiteGroups;
 import io.waystation.spi.site.SiteMessenger;
 import io.waystation.spi.tls.CertificateIssuer;
+import io.waystation.spi.tls.TlsAdmin;
 import io.waystation.spi.tls.TlsIdentity;
 import io.waystation.spi.topology.ClusterTopology;
 import io.waystation.spi.topology.Topology;
@@ -53,6 +54,7 @@ public record LocalSite(
                     .readOnly();
 
     private static final int ATTEMPTS_MAX = 10;
+    private static final int ISSUERS_CHARS_MAX = 16_000;
     private static final int KEY_DAYS = 3_650;
 
     /** A node's link address, and the revision of the site configuration that it has applied. */
@@ -69,6 +71,14 @@ public record LocalSite(
                     SiteConfigurations.Status status = configurations.status();
                     return new NodeState(address, status.appliedRevision(), status.problems());
                 });
+    }
+
+    /**
+     * Makes this node trust the other site's brokers, to which the name servers direct its console
+     * and its forwarded sends.
+     */
+    public static void trustOtherSite(TlsAdmin tls, SiteConfiguration configuration) {
+        tls.trustOtherSite(new SiteLedger(configuration).issuers());
     }
 
     /** Returns the state that is in force on this node, without asking the controller. */
@@ -157,6 +167,13 @@ public record LocalSite(
                                                         .formatted(node, ledger.site(), text)));
                     });
         }
+        String issuers = transport().tls().admin().issuers();
+        if (issuers.length() > ISSUERS_CHARS_MAX) {
+            issuers = "";
+            problems.add(
+                    "The TLS certificates of site %s have too many issuers to share with the other site. Add the issuer's certificate to each node's tls.certificate"
+                            .formatted(ledger.site()));
+        }
         Topology topology = topology();
         return new SiteReport(
                 configuration.pairingId(),
@@ -177,6 +194,7 @@ public record LocalSite(
                         .map(GroupName::value)
                         .sorted()
                         .toList(),
+                issuers,
                 problems);
     }
 

@@ -75,6 +75,7 @@ public final class SiteAgent implements SiteMessageHandler {
         }
         SiteExchange exchange = new SiteExchange(local);
         SiteExchange.View view = exchange.exchange();
+        view.other().ifPresent(this::storeIssuers);
         new NodeFollower(local).step(view);
         view.other().ifPresent(other -> createGroups(view, other));
         SiteLedger ledger = local.ledger();
@@ -99,6 +100,19 @@ public final class SiteAgent implements SiteMessageHandler {
                                                                 : site);
                             });
         }
+    }
+
+    private void storeIssuers(SiteReport other) {
+        SiteLedger unused =
+                local.updateIfNeeded(
+                        site ->
+                                site.configuration().isPaired()
+                                                && site.configuration()
+                                                        .pairingId()
+                                                        .equals(other.pairingId())
+                                                && !site.issuers().equals(other.issuers())
+                                        ? site.with(Entry.ISSUERS, other.issuers())
+                                        : site);
     }
 
     private void createGroups(SiteExchange.View view, SiteReport other) {

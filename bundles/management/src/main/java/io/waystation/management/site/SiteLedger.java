@@ -28,6 +28,8 @@ record SiteLedger(SiteConfiguration configuration) {
         /** The former witness that has not been told yet. */
         RETIREMENT,
         GROUP_PROBLEMS,
+        /** The certificates that verify the other site's brokers. */
+        ISSUERS,
         /** On the witness: the number of the change at which its token was created. */
         ENROLLED,
         /** On the witness: present once a site has sent it a message. */
@@ -96,6 +98,10 @@ record SiteLedger(SiteConfiguration configuration) {
     /** Maps {@code site/node} to that node's entry in {@code dr.nodes}, once it has responded. */
     Map<String, String> members() {
         return texts(Entry.MEMBERS);
+    }
+
+    String issuers() {
+        return get(Entry.ISSUERS, String.class).orElse("");
     }
 
     Map<String, String> texts(Entry entry) {

@@ -13,6 +13,7 @@ import java.util.Map;
  * @param lagging the nodes that are unreachable or have not applied the reported state
  * @param groups its broker groups, except those that are being deleted
  * @param deletedGroups the broker groups that were or are being deleted there
+ * @param issuers the certificates that verify its brokers, in PEM format; empty without TLS
  * @param problems what keeps its nodes or groups from following, one line each
  */
 record SiteReport(
@@ -28,4 +29,5 @@ record SiteReport(
         List<String> lagging,
         List<String> groups,
         List<String> deletedGroups,
+        String issuers,
         List<String> problems) {}

@@ -40,6 +40,22 @@ public interface TlsAdmin {
     void activateAuthority();
 
     /**
+     * Returns, in PEM format, the certificates with which another site verifies this cluster's
+     * nodes. The text is empty while TLS is disabled. Does not block.
+     */
+    default String issuers() {
+        return "";
+    }
+
+    /**
+     * Makes this node and its command line trust the brokers of the other disaster-recovery site.
+     * It affects neither the connections between nodes nor other nodes, and is not stored.
+     *
+     * @param issuers that site's {@link #issuers}; empty to trust no other site
+     */
+    default void trustOtherSite(String issuers) {}
+
+    /**
      * Returns the cluster's TLS mode and CA for a backup, including the CA's private key. The text
      * is empty if the cluster has no CA.
      */

@@ -25,6 +25,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 
 /**
  * Implements TLS administration: validates and applies an operator's changes, and reports the
@@ -150,6 +151,22 @@ record ClusterTls(
                         + " when more are up",
                 reached,
                 all);
+    }
+
+    @Override
+    public String issuers() {
+        // Sort them, so that all nodes return the same text.
+        return service.isEnabled()
+                ? service.view().issuers().stream()
+                        .map(each -> Pem.of(List.of(each)))
+                        .sorted()
+                        .collect(Collectors.joining())
+                : "";
+    }
+
+    @Override
+    public void trustOtherSite(String issuers) {
+        service.trustOtherSite(Pem.certificates(issuers));
     }
 
     @Override

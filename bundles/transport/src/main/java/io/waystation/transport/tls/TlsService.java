@@ -66,6 +66,7 @@ public final class TlsService implements NodeTls, AutoCloseable {
     private volatile @Nullable SSLContext context;
     private volatile @Nullable TlsAdmin admin;
     private volatile String problem = "";
+    private volatile List<X509Certificate> otherSite = List.of();
 
     /**
      * Loads the stored TLS state and the configured certificate files. Creates the CA and the
@@ -128,6 +129,14 @@ public final class TlsService implements NodeTls, AutoCloseable {
         exchange.announce(ownReport(), view.state());
     }
 
+    /** Takes effect on the service's thread, so that the caller never waits for the disk. */
+    void trustOtherSite(List<X509Certificate> issuers) {
+        if (!issuers.equals(otherSite)) {
+            otherSite = issuers;
+            wake();
+        }
+    }
+
     private void apply(@Nullable SharedState desired) {
         Map<NodeId, NodeReport> reports = exchange.reports();
         TlsPolicy mode = mode(desired, reports.values());
@@ -144,7 +153,9 @@ public final class TlsService implements NodeTls, AutoCloseable {
             identity = directory.identity(state.authority().current(), clock.instant());
         }
         reports.put(setup.node(), report(mode, identity));
-        publish(new TlsSnapshot(mode, state, identity, reports, configured.get().trust()));
+        publish(
+                new TlsSnapshot(
+                        mode, state, identity, reports, configured.get().trust(), otherSite));
     }
 
     /**
