@@ -90,7 +90,14 @@ public final class RoutePublisher {
             publishMaster(status.term(), address);
         } else if (status.role() == GroupStatus.Role.SLAVE && !options.replicas().isStandalone()) {
             slave(status.term());
+        } else if (isPublished && isUnpairedCopy()) {
+            // The route leads to the former primary site, which is now a separate cluster.
+            withdraw();
         }
+    }
+
+    private boolean isUnpairedCopy() {
+        return !engine.site().fence().isOwner() && !engine.site().fence().setup().hasPeer();
     }
 
     private void publishMaster(Term newTerm, String masterAddress) {

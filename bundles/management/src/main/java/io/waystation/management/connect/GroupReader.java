@@ -13,6 +13,7 @@ import io.waystation.spi.replication.GroupOptions;
 import io.waystation.wire.body.BrokerData;
 
 import org.jspecify.annotations.Nullable;
+import org.osgi.framework.BundleContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 
 /**
  * Builds the state of broker groups by combining the controller's records with the status that the
@@ -38,21 +40,24 @@ public final class GroupReader {
 
     private final Cluster cluster;
     private final Controller controller;
+    private final MirrorReplicas mirrors;
 
     /**
      * A snapshot of the cluster, gathered at approximately one point in time.
      *
      * @param view the controller's view of the cluster; null on a standalone node
-     * @param replicas the status of the replicas that the name servers list, by broker group
+     * @param replicas the status of the replicas that the name servers list, by broker group. At a
+     *     disaster-recovery mirror, these are the masters of the primary site
      */
     public record Reading(
             @Nullable ControllerView view,
             List<BrokerGroup> groups,
             Map<String, List<ReplicaFacts>> replicas) {}
 
-    public GroupReader(Cluster cluster, Controller controller) {
+    public GroupReader(Cluster cluster, BundleContext container) {
         this.cluster = cluster;
-        this.controller = controller;
+        controller = new Controller(container);
+        mirrors = new MirrorReplicas(container);
     }
 
     public Reading read() {
@@ -77,15 +82,16 @@ public final class GroupReader {
         return reading(controller.view().orElse(null), facts).groups();
     }
 
-    private static Reading reading(
-            @Nullable ControllerView view, Map<String, List<ReplicaFacts>> facts) {
+    private Reading reading(@Nullable ControllerView view, Map<String, List<ReplicaFacts>> facts) {
         if (view == null) {
             return new Reading(view, standalone(facts), facts);
         }
+        Map<String, List<ReplicaFacts>> ofSite = new TreeMap<>(facts);
+        ofSite.putAll(query(mirrors.addresses(view), Admin::brokerRuntime));
         List<BrokerGroup> groups = new ArrayList<>();
         for (GroupRecord group : view.state().groups().values()) {
             String name = group.group().value();
-            List<ReplicaFacts> reports = facts.getOrDefault(name, List.of());
+            List<ReplicaFacts> reports = ofSite.getOrDefault(name, List.of());
             // Replicas whose replication strategy elects the master itself never register with the
             // controller. So a group is self-electing if its replicas respond but none has
             // registered.
@@ -108,24 +114,26 @@ public final class GroupReader {
      */
     public Map<String, List<ReplicaFacts>> queryReplicas(
             BiFunction<Admin, String, Map<String, String>> request) {
+        Map<String, List<String>> addresses = new TreeMap<>();
+        for (BrokerData broker : cluster.admin().cluster().brokers().values()) {
+            addresses.put(broker.brokerName(), List.copyOf(broker.addresses().values()));
+        }
+        return query(addresses, request);
+    }
+
+    private Map<String, List<ReplicaFacts>> query(
+            Map<String, List<String>> addresses,
+            BiFunction<Admin, String, Map<String, String>> request) {
         Admin admin = cluster.admin();
-        Collection<BrokerData> brokers = admin.cluster().brokers().values();
         Map<String, List<CompletableFuture<ReplicaFacts>>> pending = new TreeMap<>();
         // Query the replicas concurrently, so that one that hangs does not delay the others.
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            for (BrokerData broker : brokers) {
-                pending.put(
-                        broker.brokerName(),
-                        broker.addresses().values().stream()
-                                .map(
-                                        address ->
-                                                CompletableFuture.supplyAsync(
-                                                        () ->
-                                                                queryReplicas(
-                                                                        admin, address, request),
-                                                        threads))
-                                .toList());
-            }
+            Function<String, CompletableFuture<ReplicaFacts>> ask =
+                    address ->
+                            CompletableFuture.supplyAsync(
+                                    () -> queryReplicas(admin, address, request), threads);
+            addresses.forEach(
+                    (group, replicas) -> pending.put(group, replicas.stream().map(ask).toList()));
         }
         Map<String, List<ReplicaFacts>> reports = new LinkedHashMap<>();
         pending.forEach(

@@ -226,7 +226,7 @@ public final class Management {
                                 sites,
                                 nodeCalls,
                                 shared.keyValues(),
-                                new GroupReader(cluster, controller),
+                                new GroupReader(cluster, context),
                                 guard,
                                 restarts,
                                 clusterBackups::configuredTarget,
@@ -276,7 +276,7 @@ public final class Management {
         sampler =
                 new Sampler(
                         cluster,
-                        new GroupReader(cluster, controller),
+                        new GroupReader(cluster, context),
                         () ->
                                 lookup.addresses().keySet().stream()
                                         .filter(
@@ -325,7 +325,7 @@ public final class Management {
 
     private BackupNode backupNode(
             BundleContext context, NodeTransport transport, NodeCalls calls, Path data) {
-        GroupReader reader = new GroupReader(cluster, new Controller(context));
+        GroupReader reader = new GroupReader(cluster, context);
         boolean isStandalone = settings.cluster_nodes().length == 0;
         return new BackupNode(
                 transport,

@@ -137,7 +137,7 @@ public final class Operator {
         context = new SessionContext(session, guard);
         cluster = parts.cluster();
         Controller controller = new Controller(parts.container());
-        GroupReader reader = new GroupReader(cluster, controller);
+        GroupReader reader = new GroupReader(cluster, parts.container());
         configuration = new ClusterConfiguration(context, controller, parts.self().id());
 
         Supplier<Set<String>> known = () -> parts.self().addresses().keySet();

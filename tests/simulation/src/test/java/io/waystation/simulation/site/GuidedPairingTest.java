@@ -8,6 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import io.waystation.simulation.embedded.NodeApi;
+import io.waystation.spi.GroupName;
+import io.waystation.spi.route.RouteRegistry;
+import io.waystation.spi.tls.Pem;
+import io.waystation.spi.tls.TlsPolicy;
+import io.waystation.spi.transport.NodeTransport;
+
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -15,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -91,6 +99,50 @@ final class GuidedPairingTest {
 
     private JsonNode check(String node) {
         return nodes.api(node).get("/cluster/check");
+    }
+
+    @Test
+    void sitesTrustEachOthersCaUntilTheyUnpair() throws Exception {
+        nodes.startStandalone("a1", "b1");
+        nodes.pair(Map.of());
+        NodeApi primary = nodes.administrator("a1");
+        String ca =
+                primary.put("/tls/mode", Map.of("mode", "permissive")).path("trustPem").asText();
+        nodes.node("b1")
+                .service(NodeTransport.class)
+                .orElseThrow()
+                .tls()
+                .admin()
+                .setMode(TlsPolicy.PERMISSIVE);
+        nodes.await("the CA", () -> trusts("b1", ca));
+        String both = primary.post("/tls/prepare-ca", Map.of()).path("trustPem").asText();
+        assertEquals(2, Pem.certificates(both).size());
+        nodes.await("the next CA", () -> trusts("b1", both));
+
+        primary.post("/dr/unpair", Map.of());
+        nodes.await("the end of the trust", () -> !trusts("b1", ca));
+    }
+
+    private boolean trusts(String node, String pem) throws IOException {
+        return Pem.certificates(
+                        Files.readString(nodes.node(node).data().resolve("tls/local-trust.pem")))
+                .containsAll(Pem.certificates(pem));
+    }
+
+    @Test
+    void mirrorShowsItsOwnReplicasAndForgetsTheRouteWhenItUnpairs() throws Exception {
+        nodes.startInCluster("a1", "g1");
+        nodes.startInCluster("b1", "g1");
+        nodes.pair(Map.of());
+        RouteRegistry routes = nodes.node("b1").service(RouteRegistry.class).orElseThrow();
+        GroupName group = new GroupName("g1");
+        nodes.await("the route", () -> !routes.replicas(group).isEmpty());
+        JsonNode replica = nodes.api("b1").get("/broker-groups").at("/0/replicas/0");
+        assertEquals(nodes.id("b1"), replica.path("node").asText());
+        assertEquals("MASTER", replica.path("state").asText());
+
+        nodes.api("a1").post("/dr/unpair", Map.of());
+        nodes.await("the withdrawal", () -> routes.replicas(group).isEmpty());
     }
 
     @Test

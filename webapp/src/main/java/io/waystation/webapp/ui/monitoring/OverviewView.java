@@ -185,7 +185,10 @@ public final class OverviewView extends LiveView<List<Runnable>> {
 
     private void showAvailability(List<Node> nodes, List<BrokerGroup> groups, List<Alarm> active) {
         long up = nodes.stream().filter(node -> node.state() == Node.State.UP).count();
-        long writable = groups.stream().filter(OverviewView::isWritable).count();
+        long writable =
+                groups.stream()
+                        .filter(group -> isWritable(group) && !lacksPrimary(group, active))
+                        .count();
         nodesUp.setText(up + "/" + nodes.size());
         groupsUp.setText(writable + "/" + groups.size());
         boolean isDegraded =
@@ -206,6 +209,16 @@ public final class OverviewView extends LiveView<List<Runnable>> {
         return (!group.strategy().equals("sync") || group.inSync().size() >= group.minInSync())
                 && group.replicas().stream()
                         .anyMatch(replica -> replica.state() == Replica.State.MASTER);
+    }
+
+    /** At a mirror site, a group has a master of its own even while no site accepts writes. */
+    private static boolean lacksPrimary(BrokerGroup group, List<Alarm> active) {
+        return active.stream()
+                .filter(alarm -> alarm.subject().startsWith("DR_NO_PRIMARY"))
+                .anyMatch(
+                        alarm ->
+                                List.of((alarm.of() + " " + alarm.subject()).split("[ @]", -1))
+                                        .contains(group.name()));
     }
 
     private void showHealth(Health verdict) {
