@@ -72,8 +72,11 @@ final class LinkLabels {
 
     static String detail(Link link) {
         String loss = link.failoverLoss().equals("none") ? "" : link.failoverDetail();
-        return (ErrorMessages.translate(link.detail()) + " " + ErrorMessages.translate(loss))
-                .strip();
+        String state =
+                link.detail().isEmpty() || link.detail().endsWith(".")
+                        ? link.detail()
+                        : link.detail() + ".";
+        return (ErrorMessages.translate(state) + " " + ErrorMessages.translate(loss)).strip();
     }
 
     private static String text(String key, Object... arguments) {

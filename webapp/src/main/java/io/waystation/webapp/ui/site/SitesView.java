@@ -69,8 +69,15 @@ public final class SitesView extends LiveView<SitesView.Snapshot> {
         grid.whenEmpty("sites.none");
         grid.text("overview.group", Sites.Link::group).setFlexGrow(0);
         grid.text("sites.direction", link -> link.primary() + " → " + link.mirror()).setFlexGrow(0);
-        grid.badge("overview.state", LinkLabels::state).setFlexGrow(0);
-        grid.badge("sites.mode", LinkLabels::mode).setFlexGrow(0);
+        // Automatic widths would be measured only once, and would clip a later, longer state.
+        grid.badge("overview.state", LinkLabels::state)
+                .setAutoWidth(false)
+                .setWidth("9rem")
+                .setFlexGrow(0);
+        grid.badge("sites.mode", LinkLabels::mode)
+                .setAutoWidth(false)
+                .setWidth("10.5rem")
+                .setFlexGrow(0);
         grid.badge("sites.loss", LinkLabels::loss).setFlexGrow(0);
         grid.text("sites.detail", LinkLabels::detail).setAutoWidth(false).setWidth("14rem");
     }
