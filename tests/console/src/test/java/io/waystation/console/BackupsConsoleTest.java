@@ -107,11 +107,25 @@ final class BackupsConsoleTest {
                         || node.output().contains(SeaweedServer.SECRET_KEY));
     }
 
-    private void backsUpFromTheCommandLine() {
+    private void backsUpFromTheCommandLine() throws IOException {
         Outcome refused = run("backup", "schedule", "--no-encryption");
         assertEquals(1, refused.code());
         assertTrue(refused.err().contains("previous passphrase"), refused::toString);
-        Outcome changed = run("backup", "schedule", "--interval-minutes", "0", "--json");
+        Outcome changed =
+                run(
+                        "backup",
+                        "schedule",
+                        "--interval-minutes=0",
+                        "--target=s3://" + SeaweedServer.BUCKET + "/console",
+                        "--endpoint=" + s3.tlsEndpoint(),
+                        "--target-ca=" + s3.caFile(),
+                        "--region=" + SeaweedServer.REGION,
+                        "--access-key=" + SeaweedServer.ACCESS_KEY,
+                        "--secret-key-file=" + s3.secretKeyFile(),
+                        "--passphrase-file="
+                                + Files.writeString(
+                                        s3.caFile().resolveSibling("passphrase"), PASSPHRASE),
+                        "--json");
         assertEquals(0, changed.code(), changed::toString);
         assertTrue(changed.out().contains("\"isEncrypted\":true"), changed::toString);
         assertFalse(

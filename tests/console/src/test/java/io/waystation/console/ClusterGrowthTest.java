@@ -6,9 +6,6 @@ import io.waystation.apiclient.LocalTrust;
 import io.waystation.client.ClientOptions;
 import io.waystation.system.drill.AcknowledgedMessages;
 import io.waystation.system.drill.ThreeNodes;
-import io.waystation.system.server.CommandLine;
-import io.waystation.system.server.Prerequisites;
-import io.waystation.system.server.ServerKind;
 import io.waystation.wire.Credentials;
 import io.waystation.wire.net.TlsOptions;
 
@@ -18,8 +15,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -40,32 +35,7 @@ final class ClusterGrowthTest {
     @Test
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void growsAndReplacesItsFirstNodeWithoutLoss() throws Exception {
-        Browser.assumeInstalled();
-        Prerequisites.require(
-                CommandLine.supportsNetworkNamespace(), "network namespaces are not available");
-        Path directory = ServerKind.WAYSTATION.newDirectory();
-        Path output = directory.resolve("scenario.out");
-        Process scenario =
-                new ProcessBuilder(
-                                "unshare",
-                                "--map-root-user",
-                                "--net",
-                                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                                "-XX:TieredStopAtLevel=1",
-                                "-Dbrowser.timeoutS=" + Long.getLong("browser.timeoutS", 180),
-                                "-D" + NamedHosts.HOSTS_FILE + "=" + directory.resolve("hosts"),
-                                "-cp",
-                                System.getProperty("java.class.path"),
-                                ClusterGrowthTest.class.getName())
-                        .redirectErrorStream(true)
-                        .redirectOutput(output.toFile())
-                        .start();
-        try {
-            assertEquals(0, scenario.waitFor(), Files.readString(output));
-        } finally {
-            scenario.descendants().forEach(ProcessHandle::destroyForcibly);
-            scenario.destroyForcibly();
-        }
+        NamedHosts.runInOwnNetwork(ClusterGrowthTest.class);
     }
 
     /**
@@ -82,7 +52,9 @@ final class ClusterGrowthTest {
 
     private record Scenario(NamedHosts hosts, Browser browser) {
         void run() throws IOException {
-            Optional<Credentials> keys = Optional.of(createCluster());
+            SetupWizard wizard = new SetupWizard(hosts, browser);
+            hosts.start(List.of("n1"));
+            Optional<Credentials> keys = Optional.of(wizard.createCluster("n1", "zone-a"));
             join("n2", "zone-b");
             join("n3", "zone-c");
             hosts.await("n1", "topic create orders --queues 2", _ -> true);
@@ -122,51 +94,9 @@ final class ClusterGrowthTest {
             }
         }
 
-        /**
-         * Creates the cluster with the setup wizard and returns the application keys that it shows.
-         */
-        private Credentials createCluster() throws IOException {
-            beginWizard("n1", "zone-a");
-            browser.click("#next");
-            browser.click("#strategy vaadin-radio-button:nth-of-type(2)");
-            showChanges();
-            Path keys =
-                    Files.writeString(
-                            hosts.home("n1").resolveSibling("keys"), browser.text("#first-keys"));
-            browser.click("#next");
-            browser.seePath("/welcome");
-            hosts.await("n1", "cluster topology", topology -> topology.path("groups").size() == 1);
-            return Credentials.read(keys);
-        }
-
         private void join(String node, String zone) throws IOException {
-            browser.go("/nodes");
-            browser.click("#invite");
-            String token = browser.areaText("#invitation");
-            beginWizard(node, zone);
-            browser.typeArea("#invitation", token);
-            showChanges();
-            browser.click("#next");
-            hosts.await(
-                    "n1",
-                    "cluster topology",
-                    topology -> topology.findValuesAsText("id").contains(node));
-            browser.moveTo(hosts.consoleUrl("n1"));
-        }
-
-        private void beginWizard(String node, String zone) throws IOException {
             hosts.start(List.of(node));
-            browser.moveTo(hosts.consoleUrl(node));
-            ConsoleNode.setUp(browser, hosts.home(node));
-            browser.type("#node-name", node);
-            browser.type("#node-zone", zone);
-            browser.click("#next");
-            browser.type("#node-address", NamedHosts.hostName(node));
-        }
-
-        private void showChanges() {
-            browser.click("#next");
-            browser.seeText("#changes", "cluster.nodes = ");
+            new SetupWizard(hosts, browser).join(node, zone, "n1");
         }
 
         private void grow() {

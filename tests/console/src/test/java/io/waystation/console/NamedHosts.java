@@ -1,5 +1,6 @@
 package io.waystation.console;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -9,6 +10,8 @@ import io.waystation.system.drill.ThreeNodes;
 import io.waystation.system.server.CommandLine;
 import io.waystation.system.server.CommandLine.Outcome;
 import io.waystation.system.server.Locations;
+import io.waystation.system.server.Prerequisites;
+import io.waystation.system.server.ServerKind;
 
 import org.awaitility.Awaitility;
 
@@ -25,11 +28,10 @@ import java.util.stream.Stream;
 
 /**
  * Runs test nodes on their default ports, each in its own network namespace and with its own host
- * name. Only their consoles are exposed to the browser. The test JVM must run in a separate network
- * namespace and have {@code jdk.net.hosts.file} set.
+ * name. Only their consoles are exposed to the browser. Use it within {@link #runInOwnNetwork}.
  */
 final class NamedHosts implements AutoCloseable {
-    static final String HOSTS_FILE = "jdk.net.hosts.file";
+    private static final String HOSTS_FILE = "jdk.net.hosts.file";
 
     private final Path hostsFile = Path.of(System.getProperty(HOSTS_FILE));
     private final Namespaces network;
@@ -51,6 +53,39 @@ final class NamedHosts implements AutoCloseable {
                         .toList());
     }
 
+    /**
+     * Runs the {@code main} method of a class in a JVM that has its own network namespace and hosts
+     * file, and fails unless it succeeds.
+     */
+    static void runInOwnNetwork(Class<?> main) throws IOException, InterruptedException {
+        Browser.assumeInstalled();
+        Prerequisites.require(
+                CommandLine.supportsNetworkNamespace(), "network namespaces are not available");
+        Path directory = ServerKind.WAYSTATION.newDirectory();
+        Path output = directory.resolve("scenario.out");
+        Process scenario =
+                new ProcessBuilder(
+                                "unshare",
+                                "--map-root-user",
+                                "--net",
+                                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                                "-XX:TieredStopAtLevel=1",
+                                "-Dbrowser.timeoutS=" + Long.getLong("browser.timeoutS", 180),
+                                "-D" + HOSTS_FILE + "=" + directory.resolve("hosts"),
+                                "-cp",
+                                System.getProperty("java.class.path"),
+                                main.getName())
+                        .redirectErrorStream(true)
+                        .redirectOutput(output.toFile())
+                        .start();
+        try {
+            assertEquals(0, scenario.waitFor(), Files.readString(output));
+        } finally {
+            scenario.descendants().forEach(ProcessHandle::destroyForcibly);
+            scenario.destroyForcibly();
+        }
+    }
+
     static String hostName(String node) {
         return node + ".mq.test";
     }
@@ -61,6 +96,11 @@ final class NamedHosts implements AutoCloseable {
 
     String consoleUrl(String node) {
         return "http://" + network.host(node) + ":8180";
+    }
+
+    /** Returns an address of this JVM's namespace that all nodes can reach. */
+    String ownAddress() {
+        return network.routerHost();
     }
 
     Path home(String node) {
@@ -102,6 +142,20 @@ final class NamedHosts implements AutoCloseable {
     void stop(List<String> nodes) {
         nodes.forEach(node -> processes.get(node).destroy());
         nodes.forEach(node -> processes.remove(node).onExit().join());
+    }
+
+    /** Ends nodes without a shutdown, as a power failure does. */
+    void kill(List<String> nodes) {
+        List<ProcessHandle> all =
+                nodes.stream()
+                        .map(processes::remove)
+                        .flatMap(
+                                node ->
+                                        Stream.concat(
+                                                Stream.of(node.toHandle()), node.descendants()))
+                        .toList();
+        all.forEach(ProcessHandle::destroyForcibly);
+        all.forEach(process -> process.onExit().join());
     }
 
     /** Waits until the JSON output of a command on a node meets a condition. */

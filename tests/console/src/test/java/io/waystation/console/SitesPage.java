@@ -2,6 +2,8 @@ package io.waystation.console;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.List;
+
 /** A page object through which tests operate the console's Sites view. */
 record SitesPage(Browser browser) {
     /** Starts a pairing at the primary site, and returns its token. */
@@ -52,6 +54,19 @@ record SitesPage(Browser browser) {
         browser.seeText("#links", "Mirroring");
         browser.seeText("#links", "Synchronous");
         browser.seeText("#links", "Nothing");
+    }
+
+    /** Waits until all groups are mirrored in a direction, and a failover would lose nothing. */
+    void awaitLossless(String direction, int groups) {
+        for (String text : List.of(direction, "Mirroring", "Synchronous", "Nothing")) {
+            awaitInAllGroups(text, groups);
+        }
+    }
+
+    void awaitInAllGroups(String cell, int groups) {
+        browser.until(
+                cell + " in " + groups + " groups",
+                () -> browser.text("#links").lines().filter(cell::equals).count() == groups);
     }
 
     private void expect(String result) {

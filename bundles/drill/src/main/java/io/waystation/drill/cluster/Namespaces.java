@@ -132,6 +132,11 @@ public final class Namespaces implements NetworkLinks {
         return machine(node).address();
     }
 
+    /** Returns an IP address of this process's namespace that all nodes can reach. */
+    public String routerHost() {
+        return machines.values().iterator().next().router();
+    }
+
     /** Returns the command prefix that runs a command in a node's namespace. */
     public List<String> commandPrefix(String node) {
         return machine(node).commandPrefix();

@@ -16,6 +16,7 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -24,15 +25,18 @@ import java.util.function.Function;
 
 /** Sends numbered messages in the background, and checks that each acknowledged one is stored. */
 public final class AcknowledgedMessages implements AutoCloseable {
+    private static final String GROUP = "acknowledged";
     private static final int MESSAGES_MAX = 20_000;
     private static final long INTERVAL_MS = 100;
 
     private final String topic;
     private final Function<String, ClientOptions> options;
-    private final Waystation client;
-    private final Producer producer;
     private final Map<String, String> groupByBody = new ConcurrentHashMap<>();
     private final ScheduledExecutorService sender = Executors.newSingleThreadScheduledExecutor();
+
+    // The following fields are confined to the sender's thread while it runs.
+    private Waystation client;
+    private Producer producer;
     private int sent;
 
     public AcknowledgedMessages(String nameServers, String topic) {
@@ -49,7 +53,7 @@ public final class AcknowledgedMessages implements AutoCloseable {
         this.options = options;
         this.topic = topic;
         client = Waystation.connect(options.apply(nameServers));
-        producer = client.producer(ProducerOptions.group("acknowledged"));
+        producer = client.producer(ProducerOptions.group(GROUP));
         var unused =
                 sender.scheduleWithFixedDelay(this::send, 0, INTERVAL_MS, TimeUnit.MILLISECONDS);
     }
@@ -65,6 +69,23 @@ public final class AcknowledgedMessages implements AutoCloseable {
         }
     }
 
+    /** Continues with a new client, like an application that restarts with new options. */
+    public void reconnect(String nameServers) {
+        CompletableFuture.runAsync(
+                        () -> {
+                            client.close();
+                            client = Waystation.connect(options.apply(nameServers));
+                            producer = client.producer(ProducerOptions.group(GROUP));
+                        },
+                        sender)
+                .join();
+    }
+
+    /** Returns the bodies of the messages that have been acknowledged so far. */
+    public Set<String> acknowledged() {
+        return new TreeSet<>(groupByBody.keySet());
+    }
+
     /** Waits until the given broker group has acknowledged one more message. */
     public void awaitMoreIn(String group) {
         int before = Collections.frequency(groupByBody.values(), group);
@@ -78,7 +99,7 @@ public final class AcknowledgedMessages implements AutoCloseable {
      * topic through the given name servers.
      */
     public Set<String> missing(String nameServers) {
-        Set<String> missing = new TreeSet<>(groupByBody.keySet());
+        Set<String> missing = acknowledged();
         try (Waystation reader = Waystation.connect(options.apply(nameServers))) {
             Puller puller = reader.puller("verifier");
             for (MessageQueue queue : puller.queues(topic)) {

@@ -23,8 +23,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * An S3-compatible server on the loopback interface, with one empty bucket. It runs SeaweedFS:
- * {@code $WEED}, or else {@code weed} from the path. Not thread-safe.
+ * An S3-compatible server with one empty bucket, by default on the loopback interface. It runs
+ * SeaweedFS: {@code $WEED}, or else {@code weed} from the path. Not thread-safe.
  */
 public final class SeaweedServer implements AutoCloseable {
     public static final String BUCKET = "backups";
@@ -56,10 +56,12 @@ public final class SeaweedServer implements AutoCloseable {
                     "s3.port.https");
 
     private final Path directory;
+    private final String bucketHost;
     private final int firstPort = FreePorts.allocate(PORTS.size());
     private final ServerProcess process;
 
-    private SeaweedServer(Path program, Path directory) throws IOException {
+    private SeaweedServer(Path program, Path directory, String bucketHost) throws IOException {
+        this.bucketHost = bucketHost;
         this.directory = Files.createDirectories(directory);
         CertificateIssuer issuer = new CertificateIssuer(directory);
         TlsIdentity authority = issuer.authority("Bucket CA", 2);
@@ -67,7 +69,7 @@ public final class SeaweedServer implements AutoCloseable {
         Path identity =
                 Files.writeString(
                         directory.resolve("server.pem"),
-                        issuer.issue(authority, "bucket", List.of(HOST), 1).pem());
+                        issuer.issue(authority, "bucket", List.of(bucketHost), 1).pem());
         Files.writeString(secretKeyFile(), SECRET_KEY);
         List<String> command =
                 new ArrayList<>(
@@ -85,7 +87,7 @@ public final class SeaweedServer implements AutoCloseable {
                                 "-filer",
                                 "-filer.localSocket=filer.sock",
                                 "-s3",
-                                "-s3.ip.bind=" + HOST,
+                                "-s3.ip.bind=" + bucketHost,
                                 "-s3.port.iceberg=0",
                                 "-s3.localSocket=s3.sock",
                                 "-s3.cert.file=" + identity,
@@ -104,10 +106,8 @@ public final class SeaweedServer implements AutoCloseable {
                                 Pattern.compile("Start Seaweed S3 API Server .* at http port")));
     }
 
-    /**
-     * Starts a server with its files in a directory. Skips the test if SeaweedFS is not installed.
-     */
-    public static SeaweedServer start(Path directory) throws IOException {
+    /** Returns the SeaweedFS program. Skips the test if it is not installed. */
+    public static Path requireProgram() {
         Optional<Path> program =
                 Stream.concat(
                                 Stream.ofNullable(System.getenv("WEED")).map(Path::of),
@@ -118,7 +118,19 @@ public final class SeaweedServer implements AutoCloseable {
         Prerequisites.require(
                 program.isPresent(),
                 "SeaweedFS is missing: put weed on the PATH, or name it in WEED");
-        SeaweedServer server = new SeaweedServer(program.orElseThrow(), directory);
+        return program.orElseThrow();
+    }
+
+    /**
+     * Starts a server with its files in a directory. Skips the test if SeaweedFS is not installed.
+     */
+    public static SeaweedServer start(Path directory) throws IOException {
+        return start(directory, HOST);
+    }
+
+    /** Starts a server whose S3 ports listen on an address of the test's own network namespace. */
+    public static SeaweedServer start(Path directory, String bucketHost) throws IOException {
+        SeaweedServer server = new SeaweedServer(requireProgram(), directory, bucketHost);
         server.process.awaitReady(TIMEOUT);
         try (HttpClient http = HttpClient.newHttpClient()) {
             // The second request succeeds once the volume server has registered.
@@ -154,12 +166,12 @@ public final class SeaweedServer implements AutoCloseable {
 
     /** Returns the URL for plain HTTP. */
     public String endpoint() {
-        return "http://" + HOST + ":" + port("s3.port");
+        return "http://" + bucketHost + ":" + port("s3.port");
     }
 
     /** Returns the URL for HTTPS, whose certificate is issued by the CA in {@link #caFile}. */
     public String tlsEndpoint() {
-        return "https://" + HOST + ":" + port("s3.port.https");
+        return "https://" + bucketHost + ":" + port("s3.port.https");
     }
 
     public Path caFile() {
