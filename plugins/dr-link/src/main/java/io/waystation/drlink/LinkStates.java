@@ -157,12 +157,12 @@ record LinkStates(LinkOptions options, Topology topology) {
     private Condition condition(
             GroupName group, SiteEpoch epoch, String primarySite, String mirrorSite) {
         List<ReplicaView> mirrors = topology.replicas(mirrorSite, group);
+        // The mirror's problem must not hide the primary's, which may name the remedy for both.
         String problem =
-                problem(
-                                Stream.concat(
-                                        mirrors.stream(),
-                                        topology.replicas(primarySite, group).stream()))
-                        .orElse("");
+                Stream.of(mirrors, topology.replicas(primarySite, group))
+                        .flatMap(site -> problem(site.stream()).stream())
+                        .distinct()
+                        .collect(Collectors.joining(". "));
         if (mirrors.stream().anyMatch(LinkStates::isSeeding)) {
             return new Condition("seeding", problem);
         }

@@ -97,9 +97,10 @@ final class LossEstimates {
                 primary != null
                         && primary.isRecent()
                         && mode.phase() == Phase.SYNC
-                        && !isKnownToVoters(primary.status().synchronousFrom());
+                        && (!mode.reason().isEmpty()
+                                || !isKnownToVoters(primary.status().synchronousFrom()));
         String reason =
-                isUnrecorded
+                isUnrecorded && mode.reason().isEmpty()
                         ? "A failover is not automatic until the witness and the mirror's nodes"
                                 + " have recorded the mode."
                         : mode.reason();
@@ -164,7 +165,10 @@ final class LossEstimates {
             return Loss.none("The mirror has every acknowledged write.");
         }
         if (copy != null && isProvenByVoters(copy)) {
-            return Loss.none("The witness confirms that the mirror has every acknowledged write.");
+            return Loss.none(
+                    "The witness confirms that the mirror has every acknowledged write, unless the"
+                            + " primary has dropped its witness through 'dr continue-alone' or a"
+                            + " rollback.");
         }
         if (primary != null && lag.bytes() > 0 && isLagAcknowledged(primary, copy)) {
             return new Loss(

@@ -16,6 +16,7 @@ import org.slf4j.LoggerFactory;
 
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * Runs a {@link ModeController} while a replica is the primary site's master in one epoch, and
@@ -60,7 +61,7 @@ final class ModeMonitor implements ModeController.Log, AutoCloseable {
 
     void step(SiteStatus own) {
         LinkOptions options = context.options();
-        report =
+        ModeReport next =
                 controller.step(
                         own,
                         new ModeController.Policy(
@@ -77,6 +78,7 @@ final class ModeMonitor implements ModeController.Log, AutoCloseable {
                                 options.witness() == null
                                         ? -1
                                         : context.topology().waived(mirrorSite, epoch)));
+        report = next.phase() == Phase.SYNC ? withRestoreNotice(next, own) : next;
         if (own.isSynchronous() != wasSynchronous) {
             wasSynchronous = own.isSynchronous();
             LOG.info(
@@ -86,6 +88,25 @@ final class ModeMonitor implements ModeController.Log, AutoCloseable {
                     mirrorSite);
         }
         updateAlarms(own);
+    }
+
+    /** The voters' positions never fall within an epoch, so they can be beyond a restored log. */
+    private ModeReport withRestoreNotice(ModeReport sync, SiteStatus own) {
+        long recorded =
+                Stream.of(LinkOptions.WITNESS, mirrorSite)
+                        .flatMap(site -> context.topology().promises(site, epoch))
+                        .mapToLong(promise -> Math.max(promise.required(), promise.waived()))
+                        .max()
+                        .orElse(-1);
+        if (context.options().witness() == null || recorded <= own.committed().position()) {
+            return sync;
+        }
+        return new ModeReport(
+                sync.isSyncConfigured(),
+                sync.phase(),
+                sync.required(),
+                "A failover is not automatic until the log passes position %s, which the voters recorded before the primary was restored. To end that now, switch over and back."
+                        .formatted(recorded));
     }
 
     /** Returns the ballot with which to renew the lease. */

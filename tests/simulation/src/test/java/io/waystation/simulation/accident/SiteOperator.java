@@ -107,6 +107,10 @@ final class SiteOperator {
             failOver(link.path("mirror").asText());
             return;
         }
+        if (link.path("failoverDetail").asText().contains("switch over and back")) {
+            switchOver(link.path("mirror").asText());
+            return;
+        }
         for (String site : layout.sites()) {
             for (JsonNode each : links(site)) {
                 Matcher advice = SITE_ADVICE.matcher(each.path("detail").asText());

@@ -5,9 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.drlink.lease.Ballot;
+import io.waystation.drlink.lease.Vote;
+import io.waystation.drlink.net.LinkClient;
+import io.waystation.drlink.net.LinkKeys;
+import io.waystation.drlink.protocol.RemoteNode;
+import io.waystation.spi.NodeId;
 import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.site.DisasterRecovery;
+import io.waystation.spi.site.SiteEpoch;
 import io.waystation.spi.site.SiteRole;
 import io.waystation.store.lmdb.backup.Backup;
 import io.waystation.wire.ResponseCode;
@@ -22,6 +29,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The synchronous mode between two sites: its states, its status, and failovers. */
 @Tag("dr")
@@ -217,6 +225,72 @@ class SynchronousLinkTest {
                                                                             .equals(
                                                                                     "catching-up")));
             assertEquals("some", protection.loss(), protection.detail());
+        }
+    }
+
+    @Test
+    void aHalfRevokedEpochIsReportedWithARemedyThatLosesNothing() throws Exception {
+        try (TwoSites sites = start("single", "continue", true);
+                LinkClient witness =
+                        new LinkClient(
+                                sites.address(new NodeId("w")), LinkKeys.of(TwoSites.KEYS))) {
+            // The waiver reaches only the mirror, and the revocation only the witness.
+            sites.cut("a", "w");
+            sites.a.configure("mode", "async");
+            sites.await("the waiver", () -> !sites.a.status().isSynchronous());
+            Map<Long, String> sent = sites.a.send("waived", 5);
+            SiteEpoch epoch = sites.a.status().epoch();
+            Ballot revocation = Ballot.revokeWithoutLoss(epoch, Long.MAX_VALUE);
+            sites.await(
+                    "the revocation",
+                    () -> new RemoteNode(witness).vote(revocation) == Vote.ACCEPTED);
+            sites.heal();
+
+            awaitRefusedTakeover(sites);
+            String detail = sites.b.state().detail();
+            assertTrue(detail.contains("dr failover --to a"), detail);
+            assertTrue(sites.a.link().failover(LinkedSite.GROUP, "a").changed());
+            assertEquals(sent, sites.a.read());
+        }
+    }
+
+    @Test
+    void aRestoredPrimarySaysThatAFailoverIsNotAutomaticUntilASwitchover() throws Exception {
+        try (TwoSites sites = start("single", "refuse", true)) {
+            Backup backup = sites.a.backUp("backup");
+            sites.a.send("undone".repeat(1_000), 50);
+            long undone = sites.a.status().committed().position();
+            sites.await(
+                    "the witness's vote",
+                    () ->
+                            Stream.of(Files.readString(witnessVote(sites)).strip().split(" "))
+                                    .skip(5)
+                                    .limit(1)
+                                    .anyMatch(required -> Long.parseLong(required) >= undone));
+            sites.b.stop();
+            sites.a.stop();
+            sites.a.restore(backup, 0);
+            sites.a.start();
+            sites.b.start();
+            sites.await("the advice", () -> sites.b.state().detail().contains("reseed"));
+            sites.b.link().reseed(LinkedSite.GROUP, "b");
+            sites.awaitMirrored();
+
+            DisasterRecovery.Protection protection =
+                    sites.awaitValue(
+                            "the end of the refusal",
+                            () ->
+                                    Optional.of(sites.b.state().protection())
+                                            .filter(
+                                                    seen ->
+                                                            seen.modeInForce().equals("sync")
+                                                                    || seen.detail()
+                                                                            .contains(
+                                                                                    "switch"
+                                                                                        + " over")));
+            assertEquals("catching-up", protection.modeInForce());
+            sites.a.link().switchover(LinkedSite.GROUP, "b");
+            awaitLossless(sites);
         }
     }
 
