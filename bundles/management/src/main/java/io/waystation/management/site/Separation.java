@@ -166,11 +166,19 @@ record Separation(LocalSite local, SiteExchange.View view) {
     static SiteLedger dropWitness(SiteLedger site, Map<String, String> waivers) {
         // The groups and the primary are included, because this may replace a half-done change.
         Map<String, String> values =
-                Map.of(
-                        SiteConfiguration.WITNESS, "",
-                        SiteConfiguration.GROUPS,
-                                site.configuration().text(SiteConfiguration.GROUPS),
-                        SiteConfiguration.PRIMARY, site.configuration().primary());
+                new TreeMap<>(
+                        Map.of(
+                                SiteConfiguration.WITNESS, "",
+                                SiteConfiguration.GROUPS,
+                                        site.configuration().text(SiteConfiguration.GROUPS),
+                                SiteConfiguration.PRIMARY, site.configuration().primary()));
+        // Unpairing resets the modes, so they are included if this replaces it, also repeatedly.
+        if (site.change().kind() == SiteChange.Kind.UNPAIR
+                || site.change().values().containsKey(SiteConfiguration.MODE)) {
+            for (String key : List.of(SiteConfiguration.MODE, SiteConfiguration.GROUP_MODES)) {
+                values.put(key, site.configuration().text(key));
+            }
+        }
         return site.adopt(site.change().force(site.site(), SiteChange.Kind.SETTINGS, values))
                 .stamp(waivers, System.currentTimeMillis());
     }

@@ -93,6 +93,29 @@ final class SiteLedgerTest {
         assertEquals(b, b.adopt(a.stamps()));
     }
 
+    @Test
+    void continuingAloneDuringAnUnpairingLeavesBothSitesInOneMode() {
+        Map<String, String> sync =
+                Map.of("dr.mode", "sync", "dr.mode.g2", "async", "dr.mode.g3", "sync");
+        SiteChange proposed = SiteChange.NONE.propose("a", SiteChange.Kind.UNPAIR, Map.of());
+        SiteLedger ahead = site("a").withSettings(sync).adopt(proposed.advance());
+        SiteLedger behind = site("b").withSettings(sync).adopt(proposed);
+
+        assertFollows(ahead, behind);
+        assertFollows(behind, ahead);
+    }
+
+    private static void assertFollows(SiteLedger lost, SiteLedger survivor) {
+        // The command may be repeated.
+        SiteLedger alone =
+                Separation.dropWitness(Separation.dropWitness(survivor, Map.of()), Map.of());
+        SiteConfiguration returned = lost.adopt(alone.change()).configuration();
+        for (String key : List.of(SiteConfiguration.MODE, SiteConfiguration.GROUP_MODES)) {
+            assertEquals(survivor.configuration().text(key), alone.configuration().text(key));
+            assertEquals(survivor.configuration().text(key), returned.text(key));
+        }
+    }
+
     private static SiteChange witness(String origin, String address) {
         return SiteChange.NONE.propose(
                 origin, SiteChange.Kind.SETTINGS, Map.of("dr.witness", address));
