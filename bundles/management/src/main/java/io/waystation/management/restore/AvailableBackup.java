@@ -1,5 +1,7 @@
 package io.waystation.management.restore;
 
+import io.waystation.management.backup.repository.ClusterBackup;
+
 import java.util.List;
 import java.util.Optional;
 
@@ -28,6 +30,31 @@ public record AvailableBackup(
      * @param unreadable one sentence for each backup or series that cannot be used
      */
     public record Listing(List<AvailableBackup> backups, List<String> unreadable) {}
+
+    /**
+     * Returns the first of some backups, passing over a partial one if another of its series has a
+     * group that it could not copy.
+     *
+     * @param candidates in order of preference; not empty
+     */
+    public static AvailableBackup preferred(List<AvailableBackup> candidates) {
+        return candidates.stream()
+                .filter(each -> each.series.equals(candidates.getFirst().series))
+                .filter(each -> candidates.stream().noneMatch(each::lacksGroupOf))
+                .findFirst()
+                .orElse(candidates.getFirst());
+    }
+
+    private boolean lacksGroupOf(AvailableBackup other) {
+        return !warnings.isEmpty()
+                && series.equals(other.series)
+                && other.groups.stream()
+                        .map(copy -> ClusterBackup.lackWarning(copy.name()))
+                        .anyMatch(
+                                start ->
+                                        warnings.stream()
+                                                .anyMatch(warning -> warning.startsWith(start)));
+    }
 
     Optional<Copy> group(String name) {
         return groups.stream().filter(copy -> copy.name().equals(name)).findFirst();

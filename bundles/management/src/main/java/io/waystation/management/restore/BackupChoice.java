@@ -18,7 +18,8 @@ record BackupChoice(AvailableBackup backup, long untilMs, List<AvailableBackup> 
     /**
      * Chooses the backups.
      *
-     * @param id a backup, or empty for the newest. With a point in time it only selects the series
+     * @param id a backup, or empty for the newest that lacks no group of another. With a point in
+     *     time it only selects the series
      * @throws ManagementException if no backup fits
      */
     static BackupChoice of(AvailableBackup.Listing listing, String id, long untilMs) {
@@ -30,20 +31,15 @@ record BackupChoice(AvailableBackup backup, long untilMs, List<AvailableBackup> 
         if (untilMs == 0) {
             return new BackupChoice(named, 0, series);
         }
-        AvailableBackup later =
-                series.reversed().stream()
-                        .filter(each -> each.coveredMs() >= untilMs)
-                        .findFirst()
-                        .orElseThrow(
-                                () ->
-                                        new ManagementException(
-                                                Reason.INVALID,
-                                                "The newest backup ends at %s. Choose an earlier time, or take a backup first"
-                                                        .formatted(
-                                                                Instant.ofEpochMilli(
-                                                                        series.getFirst()
-                                                                                .coveredMs()))));
-        return new BackupChoice(later, untilMs, series);
+        List<AvailableBackup> later =
+                series.reversed().stream().filter(each -> each.coveredMs() >= untilMs).toList();
+        if (later.isEmpty()) {
+            throw new ManagementException(
+                    Reason.INVALID,
+                    "The newest backup ends at %s. Choose an earlier time, or take a backup first"
+                            .formatted(Instant.ofEpochMilli(series.getFirst().coveredMs())));
+        }
+        return new BackupChoice(AvailableBackup.preferred(later), untilMs, series);
     }
 
     private static AvailableBackup named(AvailableBackup.Listing listing, String id) {
@@ -59,10 +55,26 @@ record BackupChoice(AvailableBackup backup, long untilMs, List<AvailableBackup> 
             throw new ManagementException(
                     Reason.INVALID, "The target holds backups of several clusters; name a backup");
         }
+        if (id.isEmpty()) {
+            return AvailableBackup.preferred(backups);
+        }
         return backups.stream()
-                .filter(each -> id.isEmpty() || each.id().equals(id))
+                .filter(each -> each.id().equals(id))
                 .findFirst()
                 .orElseThrow(() -> ManagementException.notFound("backup", id));
+    }
+
+    /** Returns a sentence that names the newest backup, if it is partial and was passed over. */
+    Optional<String> note() {
+        return Optional.of(series.getFirst())
+                .filter(
+                        newest ->
+                                !newest.equals(backup)
+                                        && !newest.equals(AvailableBackup.preferred(series)))
+                .map(
+                        newest ->
+                                "The newer backup %s lacks groups, and is used only if you choose it"
+                                        .formatted(newest.id()));
     }
 
     /** Returns the newest backup of a group from before the point in time, if there is one. */

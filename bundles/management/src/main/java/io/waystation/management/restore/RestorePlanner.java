@@ -221,6 +221,7 @@ final class RestorePlanner {
                             .formatted(String.join(", ", groups), own.listedGroups().getFirst()));
         }
         if (choice.untilMs() == 0) {
+            choice.note().ifPresent(notes::add);
             return;
         }
         for (String group : groups) {

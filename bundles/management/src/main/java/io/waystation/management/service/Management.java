@@ -24,6 +24,7 @@ import io.waystation.management.backup.RestoreOrder;
 import io.waystation.management.backup.cluster.BackupNode;
 import io.waystation.management.backup.cluster.ClusterBackupService;
 import io.waystation.management.backup.cluster.ClusterRun;
+import io.waystation.management.backup.cluster.OutdatedMirrors;
 import io.waystation.management.backup.cluster.StandaloneGroups;
 import io.waystation.management.cluster.RestartCoordinator;
 import io.waystation.management.config.NodeNetworks;
@@ -343,6 +344,7 @@ public final class Management {
                         Files.exists(data.resolve(BackupSettings.PENDING))
                                 || Files.exists(data.resolve(RestoredGroup.PENDING)),
                 RestoreAgent::isStaging,
+                new OutdatedMirrors(context)::contains,
                 this::auditBackup,
                 InstantSource.system());
     }

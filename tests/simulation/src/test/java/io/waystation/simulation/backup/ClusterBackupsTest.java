@@ -56,6 +56,7 @@ import java.util.stream.Stream;
 final class ClusterBackupsTest {
     private static final String PATH = "/cluster-backups";
     private static final String MARKER = "waystation-backups";
+    private static final String STALL_LIMIT = "waystation.backup.stallS";
     private static final AtomicInteger CLUSTERS = new AtomicInteger();
 
     @TempDir private Path directory;
@@ -190,6 +191,32 @@ final class ClusterBackupsTest {
                                 .anyMatch(line -> line.startsWith(lost + " ERROR Cluster backup")));
         assertEquals(List.of("DONE", "FAILED", "DONE"), runs().findValuesAsText("state"));
         assertEquals(runs().get(2).path("id").asText(), onlyBackup().run());
+        assertBackupHasAllMessages();
+    }
+
+    @Test
+    void aRunThatHangsOnTheTargetFailsWithAnAlarm() throws Exception {
+        schedule(target, 0);
+        assertEquals("DONE", backUpNow(1).path("state").asText());
+        Path marker = target.resolve(MARKER);
+        Files.delete(marker);
+        assertEquals(0, new ProcessBuilder("mkfifo", marker.toString()).start().waitFor());
+        System.setProperty(STALL_LIMIT, "1");
+        try {
+            admin.post(PATH, Map.of());
+        } finally {
+            System.clearProperty(STALL_LIMIT);
+        }
+        try (OutputStream suspension = Files.newOutputStream(marker)) {
+            Files.delete(marker);
+            Files.createFile(marker);
+            JsonNode run = awaitRun(2);
+            assertEquals("FAILED", run.path("state").asText());
+            assertTrue(run.path("message").asText().contains("no progress"), run::toString);
+            await("the alarm", () -> admin.get("/alarms").toString().contains("BACKUP_FAILED"));
+        }
+        assertEquals("DONE", backUpNow(3).path("state").asText());
+        assertEquals(List.of("DONE", "FAILED", "DONE"), runs().findValuesAsText("state"));
         assertBackupHasAllMessages();
     }
 

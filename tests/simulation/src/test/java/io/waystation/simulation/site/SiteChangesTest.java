@@ -302,6 +302,36 @@ final class SiteChangesTest {
         nodes.await("the witness to leave", () -> nodes.configuration("w1").keys().isEmpty());
     }
 
+    @Test
+    void aBackupCountsOnlyWhileTheMirrorFollows(@TempDir Path target) throws Exception {
+        nodes.startStandalone("a1", "b1");
+        for (String node : List.of("a1", "b1")) {
+            nodes.administrator(node)
+                    .put(
+                            "/cluster-backups/schedule",
+                            Map.of("location", target.toString(), "intervalMinutes", 0));
+        }
+        nodes.pair(Map.of());
+        assertEquals("DONE", backUp("b1", 0).path("state").asText());
+        JsonNode verified = nodes.api("b1").get("/cluster-backups").path("groups");
+
+        cutAndAwait();
+        JsonNode run = backUp("b1", 1);
+        assertEquals("UNCONFIRMED", run.path("state").asText());
+        assertTrue(run.path("message").asText().contains("follow its primary"), run::toString);
+        assertEquals(verified, nodes.api("b1").get("/cluster-backups").path("groups"));
+        assertEquals("DONE", backUp("a1", 0).path("state").asText());
+    }
+
+    private JsonNode backUp(String node, int index) throws Exception {
+        nodes.api(node).post("/cluster-backups", Map.of());
+        String run = "/runs/" + index;
+        nodes.await(
+                "the backup",
+                () -> nodes.api(node).get("/cluster-backups").at(run + "/endedMs").asLong() > 0);
+        return nodes.api(node).get("/cluster-backups").at(run);
+    }
+
     private void pair(String... witness) throws Exception {
         nodes.startStandalone("a1", "b1");
         nodes.startStandalone(witness);

@@ -132,7 +132,7 @@ public final class RestoreView extends LiveView<RestoreStatus> {
                                                 .sum()),
                                 each.series()));
         backup.setItems(backups);
-        backup.setValue(backups.getFirst());
+        backup.setValue(AvailableBackup.preferred(backups));
         TimeField until = new TimeField("restore-until", "restore.until");
         until.setHelperText(getTranslation("restore.untilHelp"));
         Checkbox keepAccounts = new Checkbox(getTranslation("restore.keepAccounts"));

@@ -28,6 +28,7 @@ import java.util.function.Supplier;
  * @param isOnDuty whether this node is elected to start scheduled backups
  * @param isRestoring whether a restore has yet to finish; no backup starts until it has
  * @param isStaging whether the key-values show a restore that may be reading backups
+ * @param isOutdatedMirror whether this site's copy of a group may be far behind the other site's
  * @param audit records the end of a run that this node coordinated
  */
 public record BackupNode(
@@ -42,6 +43,7 @@ public record BackupNode(
         BooleanSupplier isOnDuty,
         BooleanSupplier isRestoring,
         Predicate<KeyValues> isStaging,
+        Predicate<String> isOutdatedMirror,
         Consumer<ClusterRun> audit,
         InstantSource clock) {
     String id() {

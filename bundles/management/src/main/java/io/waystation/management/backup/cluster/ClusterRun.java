@@ -35,7 +35,10 @@ public record ClusterRun(
         RUNNING,
         /** The backup is complete and verified. */
         DONE,
-        /** The backup is complete and verified, but a group had no master to confirm its copy. */
+        /**
+         * The backup is complete and verified, but a group had no master, or was an outdated
+         * mirror.
+         */
         UNCONFIRMED,
         /** Some groups could not be copied. The backup has their previous copies, if any exist. */
         PARTIAL,

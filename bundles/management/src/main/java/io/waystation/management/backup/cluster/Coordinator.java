@@ -8,6 +8,8 @@ import io.waystation.management.connect.Replica;
 import io.waystation.management.rpc.NodeCall;
 import io.waystation.spi.WaystationException;
 
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -51,6 +53,8 @@ final class Coordinator implements AutoCloseable {
     /** The number of runs that this node is claiming, directing or has queued. */
     private final AtomicInteger active = new AtomicInteger();
 
+    private volatile @Nullable RunExecution latest;
+
     // The following fields are confined to the thread that polls.
     private int unreachablePolls;
     private OptionalLong dueSinceNs = OptionalLong.empty();
@@ -61,9 +65,14 @@ final class Coordinator implements AutoCloseable {
     }
 
     /**
-     * Starts a run if this node is on duty and one is due or abandoned. Call it every few seconds.
+     * Fails a stalled run. Starts a run if this node is on duty and one is due or abandoned. Call
+     * it every few seconds.
      */
     void poll() {
+        RunExecution own = latest;
+        if (own != null) {
+            own.failIfStalled();
+        }
         KeyValues shared = node.shared().current();
         if (!Schedule.STORED.isIn(shared) || !node.isOnDuty().getAsBoolean() || !isDue(shared)) {
             dueSinceNs = OptionalLong.empty();
@@ -143,6 +152,7 @@ final class Coordinator implements AutoCloseable {
             Claim claim = claim(mayStart);
             RunExecution execution =
                     new RunExecution(node, claim.schedule(), claim.run(), thread::isShutdown);
+            latest = execution;
             thread.execute(
                     () -> {
                         try {

@@ -32,7 +32,10 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
-/** Directs one run that this node has added to the history. Confined to one thread. */
+/**
+ * Directs one run that this node has added to the history. Confined to one thread, except where
+ * noted.
+ */
 final class RunExecution {
     private static final Logger LOG = LoggerFactory.getLogger(RunExecution.class);
     private static final long PUBLISH_INTERVAL_NS = TimeUnit.SECONDS.toNanos(3);
@@ -47,7 +50,14 @@ final class RunExecution {
     /** Why each group that has no new copy could not be copied. */
     private final Map<String, String> failures = new TreeMap<>();
 
-    private List<BrokerGroup> groups = List.of();
+    /** The property exists for tests. */
+    private final long stallSMax =
+            Long.getLong("waystation.backup.stallS", TimeUnit.MINUTES.toSeconds(STALL_MINUTES_MAX));
+
+    private volatile List<BrokerGroup> groups = List.of();
+
+    /** When the target or a copying node last responded. */
+    private volatile long activeNs = System.nanoTime();
 
     RunExecution(BackupNode node, Schedule schedule, ClusterRun run, BooleanSupplier isStopping) {
         this.node = node;
@@ -60,7 +70,8 @@ final class RunExecution {
     void execute() {
         try {
             groups = node.groups().get();
-            try (BackupRepository repository = BackupRepository.open(schedule.target())) {
+            try (BackupRepository repository =
+                    BackupRepository.open(schedule.target(), this::recordActivity)) {
                 Series series = node.series(repository, schedule);
                 // Free the space of interrupted runs first, in case they have filled the target.
                 Optional<String> unused = prune(series);
@@ -71,6 +82,20 @@ final class RunExecution {
             if (!isStopping.getAsBoolean()) {
                 recordFailure(describe(e));
             }
+        }
+    }
+
+    private void recordActivity() {
+        activeNs = System.nanoTime();
+    }
+
+    /** Fails the run if its thread is blocked, as it is by a hung mount. Thread-safe. */
+    void failIfStalled() {
+        if (System.nanoTime() - activeNs > TimeUnit.SECONDS.toNanos(stallSMax)
+                && RunLedger.in(node.shared().current()).isRunning(run.id())) {
+            recordFailure(
+                    "The backup made no progress for %s seconds. Check the target on node %s, and restart that node if its next backup hangs too"
+                            .formatted(stallSMax, node.id()));
         }
     }
 
@@ -115,8 +140,7 @@ final class RunExecution {
         }
         List<String> warnings = new ArrayList<>();
         failures.forEach(
-                (group, failure) ->
-                        warnings.add(keepPrevious(series, base, group) + " " + failure));
+                (group, failure) -> warnings.add(keepPrevious(series, base, group) + failure));
         update(RunLedger::isRunning, ledger -> ledger, _ -> Map.of());
         return series.complete(
                 run.id(),
@@ -137,9 +161,9 @@ final class RunExecution {
         previous.ifPresent(copy -> copies.put(group, copy));
         return previous.map(
                         copy ->
-                                "The backup has group %s only as of %s."
+                                "The backup has group %s only as of %s. "
                                         .formatted(group, Instant.ofEpochMilli(copy.timeMs())))
-                .orElse("The backup lacks group " + group + ".");
+                .orElse(ClusterBackup.lackWarning(group));
     }
 
     private static Set<String> names(List<BrokerGroup> groups) {
@@ -149,6 +173,7 @@ final class RunExecution {
     /** Tries a group's replicas until one gives a confirmed copy, or else an unconfirmed one. */
     private void copy(BrokerGroup group, Optional<GroupCopy> base) {
         List<String> causes = new ArrayList<>();
+        boolean isOutdated = node.isOutdatedMirror().test(group.name());
         GroupCopy best = null;
         for (String replica : candidates(group, base.map(GroupCopy::node).orElse(""))) {
             try {
@@ -179,7 +204,7 @@ final class RunExecution {
                             + " could be backed up. "
                             + String.join("; ", causes));
         } else {
-            copies.put(group.name(), best);
+            copies.put(group.name(), isOutdated ? best.unconfirmed() : best);
         }
     }
 
@@ -207,6 +232,7 @@ final class RunExecution {
         while (true) {
             requireActive();
             GroupCopier.Status status = node.calls().call(replica, GroupCopier.COPY, request);
+            recordActivity();
             if (status.result() != null) {
                 return status.result();
             }

@@ -54,6 +54,14 @@ public final class BackupRepository implements AutoCloseable {
                         : new DirectoryStore(Path.of(target.location()).normalize()));
     }
 
+    /**
+     * Opens a target, and calls a listener before each request, which shows that the last one has
+     * ended.
+     */
+    public static BackupRepository open(BackupTarget target, Runnable onRequest) {
+        return new BackupRepository(target, new ObservedStore(open(target).store, onRequest));
+    }
+
     /** Returns the series that a cluster writes with this target's passphrase. */
     public Series series(String clusterId) {
         return new Series(store, clusterId, target.passphrase());

@@ -29,6 +29,14 @@ public record ClusterBackup(
         warnings = List.copyOf(warnings);
     }
 
+    /**
+     * Returns the start of the warning about a group that exists but has no copy. Manifests store
+     * it, and a restore recognizes it, so it must not change.
+     */
+    public static String lackWarning(String group) {
+        return "The backup lacks group " + group + ". ";
+    }
+
     /** Returns the copy of a group, or empty if the backup does not have the group. */
     public Optional<GroupCopy> group(String name) {
         return groups.stream().filter(copy -> copy.group().equals(name)).findFirst();

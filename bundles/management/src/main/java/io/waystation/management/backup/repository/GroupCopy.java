@@ -12,7 +12,8 @@ import java.util.Objects;
  * @param position the log position up to which the copy is complete, exclusive
  * @param bytes the size of the group's files
  * @param bytesAdded the part of {@code bytes} that no earlier backup had stored
- * @param isConfirmed whether the replica had everything that its master had committed
+ * @param isConfirmed whether the replica had everything that its master had committed, and, at a
+ *     mirror site, followed its primary
  * @param index the list of the group's files
  */
 public record GroupCopy(
@@ -30,5 +31,11 @@ public record GroupCopy(
         group = new GroupName(group).value();
         Objects.requireNonNull(strategy);
         Objects.requireNonNull(index);
+    }
+
+    /** Returns this copy, marked as possibly out of date. */
+    public GroupCopy unconfirmed() {
+        return new GroupCopy(
+                group, node, strategy, timeMs, position, bytes, bytesAdded, false, index);
     }
 }

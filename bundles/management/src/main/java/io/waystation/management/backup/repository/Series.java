@@ -145,8 +145,8 @@ public final class Series {
     private static String warning(GroupCopy copy) {
         return "Group "
                 + copy.group()
-                + " had no reachable master, so its backup can lack messages or include"
-                + " unacknowledged ones.";
+                + " had no reachable master, or is a mirror that did not follow its primary, so its"
+                + " backup can lack messages or include unacknowledged ones.";
     }
 
     /** Adds the names of a backup's blobs to a set. Returns false if an index is unreadable. */
