@@ -6,6 +6,7 @@ import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.env.NodeClock;
 import io.waystation.spi.env.SerialExecutor;
+import io.waystation.spi.file.DurableFiles;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.LogFrame;
 import io.waystation.spi.log.MessageLog;
@@ -16,6 +17,8 @@ import io.waystation.spi.store.GroupStoreProvider;
 import io.waystation.wire.jms.JmsFields;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -35,6 +39,8 @@ import java.util.stream.Stream;
  * starts a background scan that builds its {@link StoreIndex}.
  */
 final class StoreEntry implements QuarantineEntry {
+    private static final Logger LOG = LoggerFactory.getLogger(StoreEntry.class);
+
     /**
      * How long a request waits for the store's {@link StoreIndex} to be built. It is well below the
      * caller's timeout, and indexing continues afterwards.
@@ -42,6 +48,18 @@ final class StoreEntry implements QuarantineEntry {
     private static final long INDEX_WAIT_NS = TimeUnit.SECONDS.toNanos(20);
 
     private static final String COUNTING = "its messages are still being counted";
+
+    /** How long the alarm waits for the check whether a store is unused. */
+    private static final long CHECK_WAIT_NS = TimeUnit.SECONDS.toNanos(5);
+
+    /** A store with more data than this counts as used, and is not opened to check that. */
+    private static final long UNUSED_BYTES_MAX = 16 << 20;
+
+    /**
+     * The file that marks a store as possibly used. It is created before the check and deleted if
+     * the store is unused, so a store that crashes the process is not checked again.
+     */
+    private static final String MAYBE_USED = "maybe-used";
 
     private final RetainedStore retained;
     private final Services services;
@@ -51,6 +69,9 @@ final class StoreEntry implements QuarantineEntry {
 
     private @Nullable CompletableFuture<StoreIndex> index;
     private volatile boolean isCancelled;
+
+    private final AtomicBoolean isCheckStarted = new AtomicBoolean();
+    private final CompletableFuture<Boolean> isUnused = new CompletableFuture<>();
 
     /**
      * The services that all quarantined stores of a node share.
@@ -76,6 +97,61 @@ final class StoreEntry implements QuarantineEntry {
     @Override
     public GroupName group() {
         return retained.group();
+    }
+
+    /** Returns true only if the store is intact and has never held anything that a user made. */
+    @Override
+    public boolean isUnacknowledged() {
+        if (isCheckStarted.getAndSet(true)) {
+            return isUnused.getNow(false);
+        }
+        try {
+            return services.indexer.execute(() -> isUnused.complete(checkUnused()))
+                    && isUnused.get(CHECK_WAIT_NS, TimeUnit.NANOSECONDS);
+        } catch (ExecutionException | TimeoutException unknown) {
+            return false;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
+    private boolean checkUnused() {
+        Path directory = retained.directory();
+        Path marker = directory.resolve(MAYBE_USED);
+        synchronized (storeLock) {
+            try {
+                if (isCancelled || Files.exists(marker) || !mayBeUnused()) {
+                    return false;
+                }
+                services.directories.pinTime(retained);
+                DurableFiles.replace(marker, "");
+                try (GroupStore store = open()) {
+                    if (!new StoreIndex(store, () -> false).summary().isEmpty()
+                            || store.damage().isPresent()
+                            || !LogContent.isUnused(store)) {
+                        return false;
+                    }
+                }
+                DurableFiles.delete(marker);
+                return true;
+            } catch (IOException | RuntimeException e) {
+                LOG.info("Cannot check whether {} is unused: {}", directory, e.toString());
+                return false;
+            }
+        }
+    }
+
+    /** Returns false if the store counts as used without being opened. */
+    private boolean mayBeUnused() {
+        Path directory = retained.directory();
+        StoreSummary summary = StoreSummary.load(directory);
+        // The journal is not counted, because its files are preallocated.
+        return retained.cause() != RetainedStore.Cause.DAMAGED
+                && Files.isDirectory(directory.resolve("state"))
+                && (summary == null || summary.isEmpty())
+                && size(directory.resolve("segments")) + size(directory.resolve("state"))
+                        <= UNUSED_BYTES_MAX;
     }
 
     @Override

@@ -38,6 +38,11 @@ record StoreSummary(
         return new StoreSummary(Term.NONE, 0, 0, KeptTail.UNKNOWN, List.of(), problem);
     }
 
+    /** Returns whether the store was read completely and has no message. */
+    boolean isEmpty() {
+        return messages == 0 && problem.isEmpty();
+    }
+
     /**
      * Loads the cached summary from a quarantined store's directory, or returns null if there is no
      * usable one.

@@ -3,6 +3,7 @@ package io.waystation.broker.site;
 import io.waystation.broker.group.lineage.StoreLineage;
 import io.waystation.broker.group.site.SiteEntry;
 import io.waystation.broker.group.site.SiteState;
+import io.waystation.broker.replica.LogContent;
 import io.waystation.broker.replica.QuarantineDirectory;
 import io.waystation.broker.replica.RetainedStore;
 import io.waystation.broker.replica.RetainedStores;

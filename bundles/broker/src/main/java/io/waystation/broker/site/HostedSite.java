@@ -1,5 +1,6 @@
 package io.waystation.broker.site;
 
+import io.waystation.broker.replica.LogContent;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.alarm.ReplicaAlarms;

@@ -111,6 +111,8 @@ final class RetainedStoreTest {
             nodes.run("n1", "broker-group", "remove-replica", "g1", "n3");
             Path store = nodes.home("n3").resolve("data/groups/g1.removed-1");
             nodes.await("the retained store", () -> Files.exists(store.resolve("segments")));
+            // The node opens the store once before it raises the alarm.
+            nodes.await("the alarm", () -> hasAlarm(nodes, "QUARANTINE"));
             try (Stream<Path> segments = Files.list(store.resolve("segments"))) {
                 Path file = segments.findFirst().orElseThrow().resolve("data.mdb");
                 String content = Files.readString(file, ISO_8859_1);
