@@ -54,7 +54,9 @@ public record Election(
          */
         STOPPED,
         /** The group changed its replication strategy. */
-        STRATEGY
+        STRATEGY,
+        /** The replicas of a disaster-recovery mirror restarted with a snapshot of the primary. */
+        SEEDED
     }
 
     /**

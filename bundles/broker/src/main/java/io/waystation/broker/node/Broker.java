@@ -208,6 +208,15 @@ public final class Broker implements AutoCloseable {
     }
 
     /**
+     * Records that seeding closed the previous broker in a term. Call it before {@link #attach}.
+     */
+    void seededAfter(Term term) {
+        if (home != null) {
+            home.seededAfter(term);
+        }
+    }
+
+    /**
      * Unregisters a replication strategy. If the group uses it, mastership is handed over to
      * another in-sync replica if possible. This replica then serves reads but rejects writes until
      * the strategy is attached again. Blocks for a few seconds at most.
@@ -396,6 +405,10 @@ public final class Broker implements AutoCloseable {
         @Override
         public void onSiteChange() {
             routes.siteChanged();
+            if (home != null && engine.site().isMaster() && !engine.site().fence().isOwner()) {
+                // Otherwise a later promotion would count the time as a mirror as downtime.
+                home.reportServing(engine.replica().status().term());
+            }
             if (engine.site().isStandby()) {
                 jmsHome.start(engine.replica().status().term());
                 ready();
@@ -414,6 +427,9 @@ public final class Broker implements AutoCloseable {
 
         @Override
         public void onSlave(Term term) {
+            if (home != null) {
+                home.follow(term);
+            }
             handOver.onSlave();
             if (home != null) {
                 routes.slave(term);

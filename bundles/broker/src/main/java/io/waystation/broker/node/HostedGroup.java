@@ -5,8 +5,10 @@ import io.waystation.broker.remoting.BrokerOptions;
 import io.waystation.broker.replica.PlacementStore;
 import io.waystation.broker.replica.RestoredStore;
 import io.waystation.broker.site.HostedSite;
+import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.env.SerialExecutor;
 import io.waystation.spi.replication.ReplicationStrategy;
 import io.waystation.spi.site.SiteGroup;
@@ -23,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /**
@@ -50,6 +53,9 @@ public final class HostedGroup implements AutoCloseable {
     private final Consumer<String> whenReady;
     private volatile Runnable healthListener = () -> {};
     private volatile @Nullable String stopReason;
+
+    /** The term in which seeding closed the broker; null once the next broker is open. */
+    private final AtomicReference<@Nullable Term> seedingTerm = new AtomicReference<>();
 
     // The restart backoff state is confined to the executor.
     private long delayS;
@@ -220,6 +226,10 @@ public final class HostedGroup implements AutoCloseable {
     private Broker open() {
         Broker opened = new Broker(options, node);
         opened.whenRebuilt(() -> executor.execute(this::replace));
+        Term seeded = seedingTerm.getAndSet(null);
+        if (seeded != null && node.environment().features().isEnabled(FeatureLevel.V3)) {
+            opened.seededAfter(seeded);
+        }
         site.opened(opened.replica());
         RestoredStore.holdRetention(opened.engine().trimHolds(), options.directory());
         opened.whenReady(() -> executor.execute(() -> ready(opened)));
@@ -355,6 +365,7 @@ public final class HostedGroup implements AutoCloseable {
             if (old == null) {
                 throw new WaystationException(Category.RETRY, "The replica is being reopened");
             }
+            seedingTerm.set(old.engine().replica().status().term());
             close(old);
         }
 

@@ -26,6 +26,8 @@ import io.waystation.spi.store.GroupStore;
 import io.waystation.spi.transport.ChannelListener;
 import io.waystation.spi.transport.NodeChannel;
 
+import org.jspecify.annotations.Nullable;
+
 import java.nio.ByteBuffer;
 
 /**
@@ -46,6 +48,7 @@ final class ReplicaResources implements AutoCloseable {
     private final ReplicaView replica;
     private final SiteGate site;
     private Mastership mastership = Mastership.NONE;
+    private @Nullable Term termBeforeSeeding;
 
     /**
      * Opens the channel to the other replicas and starts this replica's services.
@@ -129,9 +132,33 @@ final class ReplicaResources implements AutoCloseable {
                 options.replicas().options(), channel::send, mastership, quarantine(mastership));
     }
 
-    /** Reports to the controller that this replica accepts messages as master in the given term. */
+    /**
+     * Reports to the controller that this replica accepts messages as master in the given term. At
+     * a mirror site, they come from the primary site.
+     */
     synchronized void reportServing(Term term) {
+        if (endsSeeding(term)) {
+            mastership.seeded(term);
+        }
         mastership.serves(term);
+    }
+
+    /** Attributes the first election after the given term to the seeding of this mirror. */
+    synchronized void seededAfter(Term term) {
+        termBeforeSeeding = term;
+    }
+
+    /** Notes that another replica is the master in the given term. */
+    synchronized void follow(Term term) {
+        boolean unused = endsSeeding(term);
+    }
+
+    private boolean endsSeeding(Term term) {
+        boolean isFirst = termBeforeSeeding != null && term.compareTo(termBeforeSeeding) > 0;
+        if (isFirst) {
+            termBeforeSeeding = null;
+        }
+        return isFirst;
     }
 
     /**

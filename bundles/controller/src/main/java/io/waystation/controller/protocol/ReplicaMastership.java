@@ -282,6 +282,11 @@ final class ReplicaMastership implements Mastership {
     }
 
     @Override
+    public void seeded(Term term) {
+        node.reportElection(incarnation.group(), Election.causedBy(term, Cause.SEEDED));
+    }
+
+    @Override
     public void cutOff(Term term, long messages) {
         node.reportElection(
                 incarnation.group(), Election.truncated(term, incarnation.node(), messages));

@@ -22,7 +22,8 @@ import java.util.List;
  * @param noticedAt when the loss was detected
  * @param electedAt when the controller elected the new master
  * @param servedAt when the new master began to accept messages
- * @param withoutServiceMs the time from {@code lostAt} to {@code servedAt}; -1 if unknown
+ * @param withoutServiceMs the time from {@code lostAt} to {@code servedAt}; -1 if unknown, or after
+ *     the seeding of a mirror
  * @param cutOff the number of unreplicated messages that each replica truncated, as {@code
  *     node=count}
  */
@@ -61,7 +62,9 @@ public record RoleChange(
     private static RoleChange of(Election election, String before) {
         Times times = election.times();
         NodeId master = election.master();
-        boolean isKnown = times.lost() > 0 && times.served() > 0;
+        // A mirror serves no clients, so seeding causes no downtime.
+        boolean isKnown =
+                times.lost() > 0 && times.served() > 0 && election.cause() != Election.Cause.SEEDED;
         return new RoleChange(
                 election.term().toString(),
                 master == null ? "" : master.value(),

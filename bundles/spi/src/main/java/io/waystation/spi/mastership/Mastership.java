@@ -151,6 +151,14 @@ public interface Mastership {
     }
 
     /**
+     * Records in the controller's election history that a term began because this disaster-recovery
+     * mirror was seeded, and not because its master failed.
+     */
+    default void seeded(Term term) {
+        // The default implementation keeps no election history.
+    }
+
+    /**
      * Records in the controller's election history how many messages this replica truncated from
      * its log in order to follow the master of the given term.
      */

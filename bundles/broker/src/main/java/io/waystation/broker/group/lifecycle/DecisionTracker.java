@@ -188,6 +188,11 @@ final class DecisionTracker implements Mastership {
     }
 
     @Override
+    public void seeded(Term term) {
+        controller.seeded(term);
+    }
+
+    @Override
     public void cutOff(Term term, long messages) {
         controller.cutOff(term, messages);
     }
