@@ -1,6 +1,8 @@
 package io.waystation.broker.node;
 
 import io.waystation.broker.group.GroupEngine;
+import io.waystation.broker.group.site.SiteFence;
+import io.waystation.broker.group.site.SiteSetup;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.alarm.NodeAlarmSource;
 import io.waystation.spi.alarm.ReplicaAlarm;
@@ -20,6 +22,15 @@ import java.util.stream.Stream;
 
 /** Reports the progress and the faults of this node's replicas. Thread-safe; never blocks. */
 final class HostedHealth implements DiskUser, NodeAlarmSource {
+    private static final ReplicaAlarm READ_ONLY_COPY =
+            new ReplicaAlarm(
+                    "DR_READ_ONLY_COPY",
+                    "",
+                    0,
+                    "This site has a read-only copy that is no longer mirrored and refuses clients."
+                        + " To use it, choose \"Make copies writable\" on the Sites page, or run"
+                        + " 'waystation dr promote'");
+
     private final Supplier<Collection<HostedGroup>> groups;
 
     HostedHealth(Supplier<Collection<HostedGroup>> groups) {
@@ -72,6 +83,9 @@ final class HostedHealth implements DiskUser, NodeAlarmSource {
                 String message = "The replica of group " + group + " has stopped: " + stopReason;
                 alarms.add(new ReplicaAlarm("REPLICA_STOPPED", group, 0, message));
             }
+            hosted.engine()
+                    .filter(HostedHealth::leadsFormerCopy)
+                    .ifPresent(_ -> alarms.add(ofGroup(group, READ_ONLY_COPY)));
             hosted
                     .engine()
                     .filter(
@@ -84,6 +98,17 @@ final class HostedHealth implements DiskUser, NodeAlarmSource {
                     .forEach(alarm -> alarms.add(ofGroup(group, alarm)));
         }
         return alarms;
+    }
+
+    /** Returns whether a replica is the master of a copy that no link keeps up to date any more. */
+    private static boolean leadsFormerCopy(GroupEngine engine) {
+        SiteFence fence = engine.site().fence();
+        SiteSetup setup = fence.setup();
+        return setup.isKnown()
+                && !setup.site().isEmpty()
+                && !setup.hasPeer()
+                && !fence.isOwner()
+                && engine.site().isMaster();
     }
 
     private static ReplicaAlarm ofGroup(String group, ReplicaAlarm alarm) {

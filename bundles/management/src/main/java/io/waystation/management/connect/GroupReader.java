@@ -87,7 +87,7 @@ public final class GroupReader {
             return new Reading(view, standalone(facts), facts);
         }
         Map<String, List<ReplicaFacts>> ofSite = new TreeMap<>(facts);
-        ofSite.putAll(query(mirrors.addresses(view), Admin::brokerRuntime));
+        ofSite.putAll(query(mirrors.addresses(view, facts.keySet()), Admin::brokerRuntime));
         List<BrokerGroup> groups = new ArrayList<>();
         for (GroupRecord group : view.state().groups().values()) {
             String name = group.group().value();

@@ -3,6 +3,7 @@ package io.waystation.management.connect;
 import io.waystation.controller.admin.ControllerView;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.site.DisasterRecovery;
+import io.waystation.spi.site.SiteConfiguration;
 import io.waystation.spi.site.SiteConfigurations;
 import io.waystation.spi.topology.GroupDefinition;
 import io.waystation.spi.topology.NodeInfo;
@@ -14,19 +15,28 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Finds this site's replicas of the groups that it mirrors. The name servers do not list them,
- * because they direct clients to the primary site. Thread-safe; does not block.
+ * Finds this site's replicas of the groups that it mirrors or used to mirror. The name servers do
+ * not list them, because they refuse clients. Thread-safe; does not block.
  */
 record MirrorReplicas(BundleContext container) {
-    /** Returns the addresses of the running replicas of each group that this site mirrors. */
-    Map<String, List<String>> addresses(ControllerView view) {
+    /**
+     * Returns the addresses of the running replicas of each such group.
+     *
+     * @param routed the groups that the name servers list
+     */
+    Map<String, List<String>> addresses(ControllerView view, Set<String> routed) {
         Map<String, List<String>> addresses = new TreeMap<>();
-        String site =
-                find(SiteConfigurations.class).map(sites -> sites.current().site()).orElse("");
-        if (!site.isEmpty()) {
+        SiteConfiguration configuration =
+                find(SiteConfigurations.class).map(SiteConfigurations::current).orElse(null);
+        if (configuration != null && !configuration.site().isEmpty()) {
+            String site = configuration.site();
+            view.state().groups().keySet().stream()
+                    .filter(group -> !configuration.links(group) && !routed.contains(group.value()))
+                    .forEach(group -> addresses.put(group.value(), of(group, view)));
             find(DisasterRecovery.class)
                     .map(DisasterRecovery::lastStatus)
                     .orElse(List.of())

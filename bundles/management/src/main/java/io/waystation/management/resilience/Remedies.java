@@ -49,6 +49,7 @@ final class Remedies {
                     "If the primary site is lost, run 'waystation dr failover --to SITE'.";
             case "DR_CONFIGURATION" ->
                     "Correct the cause on that node, and see 'waystation dr status'.";
+            case "DR_READ_ONLY_COPY" -> "To accept writes here, run 'waystation dr promote'.";
             case "DR_KEY_EXPIRY" -> "Run 'waystation dr rotate-key' before then.";
             case "DR_SPLIT_BRAIN" ->
                     "Move one site's copy to its quarantine with 'waystation dr reseed --site SITE --group %s'."

@@ -150,6 +150,42 @@ final class SiteChangesTest {
     }
 
     @Test
+    void aClusteredMirrorReportsItsSeedingAndItsUnpairedCopy() throws Exception {
+        nodes.startInCluster("a1", "g1");
+        nodes.startInCluster("b1", "g1");
+        nodes.await("a send", () -> nodes.accepts("a1"));
+        nodes.pair(Map.of());
+        String history = "/broker-groups/g1/history";
+        nodes.await(
+                "the election after the seeding",
+                () -> {
+                    JsonNode changes = nodes.api("b1").get(history);
+                    return changes.size() > 1 && !changes.at("/0/servedAt").asText().isEmpty();
+                });
+        nodes.await(
+                "its cause",
+                () -> nodes.api("b1").get(history).at("/0/cause").asText().equals("SEEDED"));
+        assertEquals(-1, nodes.api("b1").get(history).at("/0/withoutServiceMs").asLong());
+
+        nodes.api("a1").post("/dr/unpair", Map.of());
+        nodes.await("the alarm", () -> reportsCopy("b1"));
+        nodes.await(
+                "the copy's own state",
+                () -> {
+                    JsonNode copy = nodes.api("b1").get("/broker-groups/g1").at("/replicas/0");
+                    return copy.path("state").asText().equals("MASTER");
+                });
+        assertFalse(reportsCopy("a1"));
+
+        nodes.api("b1").post("/dr/promote", Map.of());
+        nodes.await("the end of the alarm", () -> !reportsCopy("b1"));
+    }
+
+    private boolean reportsCopy(String node) {
+        return nodes.api(node).get("/cluster/check").toString().contains("Make copies writable");
+    }
+
+    @Test
     void aMirrorTakesClusterBackups(@TempDir Path target) throws Exception {
         nodes.startStandalone("a1", "b1");
         nodes.administrator("b1")

@@ -211,10 +211,13 @@ public final class OverviewView extends LiveView<List<Runnable>> {
                         .anyMatch(replica -> replica.state() == Replica.State.MASTER);
     }
 
-    /** At a mirror site, a group has a master of its own even while no site accepts writes. */
+    /** At a mirror site, or a former one, a group has a master even while it accepts no writes. */
     private static boolean lacksPrimary(BrokerGroup group, List<Alarm> active) {
         return active.stream()
-                .filter(alarm -> alarm.subject().startsWith("DR_NO_PRIMARY"))
+                .filter(
+                        alarm ->
+                                alarm.subject().startsWith("DR_NO_PRIMARY")
+                                        || alarm.subject().startsWith("DR_READ_ONLY_COPY"))
                 .anyMatch(
                         alarm ->
                                 List.of((alarm.of() + " " + alarm.subject()).split("[ @]", -1))
