@@ -175,6 +175,8 @@ class RecordStreamTest {
         try (RecordReceiver receiver = newReceiver(TIMEOUT_MS)) {
             NodeId master = sites.b.master();
             sites.b.nodes.stream().filter(node -> !node.equals(master)).forEach(sites.b::stop);
+            // Records that are already in flight when the in-sync set shrinks would commit.
+            sites.await("a sole replica", () -> sites.b.groupStatus().inSync().size() == 1);
             receiveAll(receiver);
             long receivedNs = System.nanoTime();
             long laterNs =

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
+import io.waystation.drill.cluster.FreePorts;
 import io.waystation.system.ClientTest;
 import io.waystation.system.Reading;
 import io.waystation.system.client.ClientVersion;
@@ -59,7 +60,10 @@ final class BackupCommandTest extends ClientTest {
      */
     private static final int POSITION_DIGITS = 16;
 
-    private final MessageServer node = ServerKind.chosen().create(ServerSettings.defaults());
+    private final int consolePort = FreePorts.allocate(1);
+    private final MessageServer node =
+            ServerKind.chosen()
+                    .create(ServerSettings.defaults().with(List.of("console.port=" + consolePort)));
 
     /** The log position of each acknowledged message, by body. */
     private final Map<String, Long> acknowledged = new ConcurrentHashMap<>();
@@ -286,7 +290,7 @@ final class BackupCommandTest extends ClientTest {
         assertEquals(0, run("backup", "create", "--to", backup.toString()).code());
         send(producer, 1);
         String url;
-        try (ConsoleApi api = new ConsoleApi(node.directory())) {
+        try (ConsoleApi api = new ConsoleApi(node.directory(), consolePort)) {
             api.createUsers();
             url = api.url();
         }

@@ -53,6 +53,7 @@ final class GroupLifecycleTest {
         nodes.await("the seeded group", () -> groups().size() == 1);
         refusesBadInput();
         run("topic create orders");
+        nodes.await("the route to the JMS home", () -> tell("jms list").code() == 0);
         run("jms put invoices rocketmqTopic=linked");
         run("broker-group create a --members n1 --strategy SYNC --port " + freePort());
         assertEquals(List.of("false", "true"), groups().findValuesAsText("jmsHome"));

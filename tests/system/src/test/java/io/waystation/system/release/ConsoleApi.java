@@ -28,13 +28,22 @@ public final class ConsoleApi implements AutoCloseable {
     private final String root;
     private String token = "";
 
+    /** Uses the console port in the node's settings file. */
     public ConsoleApi(Path home) throws IOException {
+        this(home, configuredPort(home));
+    }
+
+    public ConsoleApi(Path home, int port) {
         this.home = home;
+        root = "http://127.0.0.1:" + port + "/api/v1";
+    }
+
+    private static int configuredPort(Path home) throws IOException {
         Properties settings = new Properties();
         try (InputStream in = Files.newInputStream(home.resolve("etc/waystation.properties"))) {
             settings.load(in);
         }
-        root = "http://127.0.0.1:" + settings.getProperty("console.port") + "/api/v1";
+        return Integer.parseInt(settings.getProperty("console.port"));
     }
 
     /** Creates the console account and the messaging client user, both named {@link #USER}. */
