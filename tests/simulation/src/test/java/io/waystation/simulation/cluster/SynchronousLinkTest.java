@@ -218,12 +218,7 @@ class SynchronousLinkTest {
                             "the verdict",
                             () ->
                                     Optional.of(sites.b.state().protection())
-                                            .filter(
-                                                    seen ->
-                                                            seen.isLossless()
-                                                                    || seen.modeInForce()
-                                                                            .equals(
-                                                                                    "catching-up")));
+                                            .filter(seen -> !seen.loss().equals("unknown")));
             assertEquals("some", protection.loss(), protection.detail());
         }
     }
