@@ -4,13 +4,11 @@ import io.waystation.drlink.lease.GroupLogIds;
 import io.waystation.drlink.lease.SiteVoter;
 import io.waystation.drlink.net.PacketReader;
 import io.waystation.drlink.net.PacketWriter;
-import io.waystation.drlink.protocol.Bandwidth;
 import io.waystation.drlink.protocol.LinkCodec;
 import io.waystation.drlink.protocol.NodeReport;
 import io.waystation.drlink.protocol.Operation;
 import io.waystation.drlink.protocol.RemoteSnapshotLog;
 import io.waystation.drlink.stream.RecordSender;
-import io.waystation.spi.Check;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
@@ -39,7 +37,9 @@ record LinkRequests(
         switch (in.constant(Operation.class)) {
             case REPORT -> LinkCodec.putReport(out, report());
             case VOTE -> out.text(voter.vote(LinkCodec.ballot(in)).name());
-            case FETCH -> LinkCodec.putRead(out, fetch(link(in), size(in), LinkCodec.point(in)));
+            case FETCH ->
+                    LinkCodec.putRead(
+                            out, fetch(link(in), LinkCodec.requestSize(in), LinkCodec.point(in)));
             case STREAM -> stream(link(in).context(), in, out);
             case DIGEST -> LinkCodec.putDigest(out, link(in).context().group().source().digest());
             case CREATE_SNAPSHOT -> LinkCodec.putManifest(out, link(in).snapshots().create());
@@ -47,7 +47,11 @@ record LinkRequests(
             case READ_FILE ->
                     out.bytes(
                             link(in).snapshots()
-                                    .read(in.number(), in.integer(), in.number(), size(in)));
+                                    .read(
+                                            in.number(),
+                                            in.integer(),
+                                            in.number(),
+                                            LinkCodec.requestSize(in)));
             case SNAPSHOT_LOG ->
                     link(in).snapshots()
                             .readLog(in.number(), log -> RemoteSnapshotLog.serve(log, in, out));
@@ -108,15 +112,6 @@ record LinkRequests(
     private static void stream(LinkContext context, PacketReader in, PacketWriter out) {
         RecordSender.serve(
                 context.group(), context.mirror(), () -> context.workers().pause(0), in, out);
-    }
-
-    private static int size(PacketReader in) {
-        int bytes = in.integer();
-        Check.input(
-                bytes > 0 && bytes <= Bandwidth.REQUEST_BYTES_MAX,
-                "Illegal request size %s",
-                bytes);
-        return bytes;
     }
 
     private GroupLink link(PacketReader in) {

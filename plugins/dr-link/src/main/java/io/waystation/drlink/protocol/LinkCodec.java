@@ -61,6 +61,16 @@ public final class LinkCodec {
                 : new Ballot(motion, logId, epoch, bytes);
     }
 
+    /** Decodes the number of bytes that a request asks for, and checks it against the limit. */
+    public static int requestSize(PacketReader in) {
+        int bytes = in.integer();
+        Check.input(
+                bytes > 0 && bytes <= Bandwidth.REQUEST_BYTES_MAX,
+                "Illegal request size %s",
+                bytes);
+        return bytes;
+    }
+
     public static void putRead(PacketWriter out, LogSource.Read read) {
         int bytes =
                 read.records().stream()

@@ -61,17 +61,9 @@ public final class RemoteSnapshotLog implements SnapshotLog {
                 Summary summary = log.summarize(in.number(), in.number());
                 out.number(summary.records()).number(summary.bytes()).text(summary.digest());
             }
-            case FRAMES -> putBatch(out, log.read(in.number(), in.number(), size(in)));
+            case FRAMES ->
+                    putBatch(out, log.read(in.number(), in.number(), LinkCodec.requestSize(in)));
         }
-    }
-
-    private static int size(PacketReader in) {
-        int bytes = in.integer();
-        Check.input(
-                bytes > 0 && bytes <= Bandwidth.REQUEST_BYTES_MAX,
-                "Illegal request size %s",
-                bytes);
-        return bytes;
     }
 
     @Override
