@@ -50,6 +50,8 @@ final class SiteTokenTest {
 
         assertEquals(Optional.of(token), SiteToken.parse(text));
         assertEquals(text, token.encode());
+        String fromWindows = "\uFEFF" + text.replaceAll(".{76}", "$0\r\n") + "\r\n\r\n";
+        assertEquals(Optional.of(token), SiteToken.parse(fromWindows));
         assertEquals(Optional.empty(), SiteToken.parse(text.substring(0, text.length() - 8)));
     }
 }

@@ -2,6 +2,8 @@ package io.waystation.management.backup.repository;
 
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.tls.Pem;
 
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
@@ -24,11 +26,10 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -106,22 +107,22 @@ final class BucketStore implements ObjectStore {
         return builder.build();
     }
 
-    private static TrustManagerFactory trusting(String pem) {
+    static TrustManagerFactory trusting(String pem) {
         try {
+            List<X509Certificate> certificates = Pem.certificates(pem);
+            if (certificates.isEmpty()) {
+                throw new CertificateException("no certificate found");
+            }
             KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
             trusted.load(null, null);
-            for (Certificate certificate :
-                    CertificateFactory.getInstance("X.509")
-                            .generateCertificates(
-                                    new ByteArrayInputStream(
-                                            pem.getBytes(StandardCharsets.UTF_8)))) {
+            for (X509Certificate certificate : certificates) {
                 trusted.setCertificateEntry("ca-" + trusted.size(), certificate);
             }
             TrustManagerFactory factory =
                     TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
             factory.init(trusted);
             return factory;
-        } catch (GeneralSecurityException | IOException e) {
+        } catch (GeneralSecurityException | IOException | WaystationException e) {
             throw new ManagementException(
                     Reason.INVALID,
                     "The CA certificate cannot be read; give it in PEM format, from BEGIN"
