@@ -21,11 +21,7 @@ import io.waystation.management.auth.Session;
 import io.waystation.management.auth.SessionRegistry;
 import io.waystation.management.backup.BackupRuns;
 import io.waystation.management.backup.RestoreOrder;
-import io.waystation.management.backup.cluster.BackupNode;
 import io.waystation.management.backup.cluster.ClusterBackupService;
-import io.waystation.management.backup.cluster.ClusterRun;
-import io.waystation.management.backup.cluster.OutdatedMirrors;
-import io.waystation.management.backup.cluster.StandaloneGroups;
 import io.waystation.management.cluster.RestartCoordinator;
 import io.waystation.management.config.NodeNetworks;
 import io.waystation.management.connect.Cluster;
@@ -50,8 +46,6 @@ import io.waystation.spi.alarm.NodeAlarmSource;
 import io.waystation.spi.cluster.ClusterUpgrade;
 import io.waystation.spi.console.ConsolePanel;
 import io.waystation.spi.site.SiteConfigurations;
-import io.waystation.spi.store.BackupSettings;
-import io.waystation.spi.store.RestoredGroup;
 import io.waystation.spi.topology.ClusterTopology;
 import io.waystation.spi.transport.NodeTransport;
 
@@ -65,8 +59,6 @@ import org.osgi.service.component.annotations.Reference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
@@ -90,7 +82,7 @@ public final class Management {
     private static final String SIGN_IN = "SIGN_IN";
 
     /** The source address recorded for actions that the node starts automatically. */
-    private static final String AUTOMATIC = "automatic";
+    static final String AUTOMATIC = "automatic";
 
     /**
      * The node settings that this component reads. Declarative Services maps {@code _} in a method
@@ -201,7 +193,9 @@ public final class Management {
                         clock);
         RestoreOrder.consumeResult(data, backups::restored);
         ClusterBackupService clusterBackups =
-                new ClusterBackupService(backupNode(context, transport, nodeCalls, data));
+                new ClusterBackupService(
+                        new BackupWiring(settings, shared, cluster, settingsBackup, guard)
+                                .node(context, transport, nodeCalls, data));
         history = HistoryStore.open(data.resolve("management"));
         alarmSources =
                 Stream.of(
@@ -322,54 +316,6 @@ public final class Management {
         if (!needsSetUp()) {
             boolean unused = setupCode.delete();
         }
-    }
-
-    private BackupNode backupNode(
-            BundleContext context, NodeTransport transport, NodeCalls calls, Path data) {
-        GroupReader reader = new GroupReader(cluster, context);
-        boolean isStandalone = settings.cluster_nodes().length == 0;
-        return new BackupNode(
-                transport,
-                calls,
-                shared.keyValues(),
-                new LocalBroker(context),
-                data,
-                settings.cluster_name(),
-                isStandalone
-                        ? new StandaloneGroups(reader, new LocalBroker(context), nodeId())::read
-                        : () -> reader.read().groups(),
-                this::captureControllerState,
-                shared::isOnDuty,
-                () ->
-                        Files.exists(data.resolve(BackupSettings.PENDING))
-                                || Files.exists(data.resolve(RestoredGroup.PENDING)),
-                RestoreAgent::isStaging,
-                new OutdatedMirrors(context)::contains,
-                this::auditBackup,
-                InstantSource.system());
-    }
-
-    private byte[] captureControllerState() {
-        SettingsBackup.Captured captured = settingsBackup.capture();
-        if (captured.warning().isPresent()) {
-            throw new ManagementException(Reason.FAILED, captured.warning().get());
-        }
-        try {
-            return captured.settings().encode("");
-        } catch (IOException e) {
-            throw new ManagementException(Reason.FAILED, "Cannot encode the settings: " + e, e);
-        }
-    }
-
-    private void auditBackup(ClusterRun run) {
-        guard.record(
-                "schedule",
-                AUTOMATIC,
-                "BACKUP_ENDED",
-                new Change("cluster", "", run.id() + " " + run.state() + " bytes=" + run.bytes()),
-                run.state() == ClusterRun.State.FAILED || run.state() == ClusterRun.State.PARTIAL
-                        ? Reason.FAILED + ": " + run.message()
-                        : ActionGuard.DONE);
     }
 
     Operator.Parts parts() {

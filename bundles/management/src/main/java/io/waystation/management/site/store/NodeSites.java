@@ -62,7 +62,7 @@ public final class NodeSites implements SiteConfigurations, NodeAlarmSource {
     private final ClusterFeatures features;
     private final InstantSource clock;
     private final boolean hasBroker;
-    private final LocalSite local;
+    private final SiteInForce local;
     private final SiteListeners listeners;
     private final Optional<KeyValueCache.Source> controller;
     private final Optional<MetadataSource.Subscription> subscription;
@@ -107,7 +107,7 @@ public final class NodeSites implements SiteConfigurations, NodeAlarmSource {
         Path data = Path.of(String.valueOf(settings.get("data.folder")));
         List<String> voters = list(settings, "controller.voters");
         local =
-                new LocalSite(
+                new SiteInForce(
                         new SiteFiles(settings, data.resolveSibling(""), tls),
                         new SiteCopyFiles(data),
                         features,
@@ -134,7 +134,7 @@ public final class NodeSites implements SiteConfigurations, NodeAlarmSource {
     }
 
     private void follow(KeyValues snapshot, KeyValueCache.Source cluster) {
-        Optional<LocalSite.Proposal> proposal =
+        Optional<SiteInForce.Proposal> proposal =
                 local.follow(SiteRevision.in(snapshot).orElse(null));
         store = snapshot;
         listeners.deliver();
@@ -200,7 +200,7 @@ public final class NodeSites implements SiteConfigurations, NodeAlarmSource {
         if (!controller.orElseThrow().change(seen.revision(), revision.changesTo(seen))) {
             return Optional.empty();
         }
-        local.accept(new LocalSite.Proposal(revision, Set.of()));
+        local.accept(new SiteInForce.Proposal(revision, Set.of()));
         return Optional.of(revision);
     }
 
@@ -242,7 +242,7 @@ public final class NodeSites implements SiteConfigurations, NodeAlarmSource {
 
     @Override
     public Status status() {
-        LocalSite.State state = local.state();
+        SiteInForce.State state = local.state();
         return new Status(
                 listeners.appliedRevision(state.durableRevision()),
                 local.isChangeable(),
@@ -262,7 +262,7 @@ public final class NodeSites implements SiteConfigurations, NodeAlarmSource {
             alarms.add(new ReplicaAlarm("DR_CONFIGURATION", "", 0, String.join(". ", problems)));
         }
         // The alarms for the node's certificates cover a key store.
-        LocalSite.State state = local.state();
+        SiteInForce.State state = local.state();
         if (state.hasStoredKey()) {
             keyExpiry(state.inForce().keys()).ifPresent(alarms::add);
         }

@@ -21,8 +21,8 @@ import java.util.stream.Stream;
  * Decides which site configuration is in force on this node, and keeps it on disk. Thread-safe;
  * only {@link #state} does not block.
  */
-final class LocalSite {
-    private static final Logger LOG = LoggerFactory.getLogger(LocalSite.class);
+final class SiteInForce {
+    private static final Logger LOG = LoggerFactory.getLogger(SiteInForce.class);
 
     private final SiteFiles source;
     private final SiteCopyFiles disk;
@@ -63,7 +63,7 @@ final class LocalSite {
      *
      * @param isInitialVoter whether the settings let this node take part in creating a cluster
      */
-    LocalSite(
+    SiteInForce(
             SiteFiles source,
             SiteCopyFiles disk,
             ClusterFeatures features,
