@@ -13,8 +13,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -37,12 +35,10 @@ public final class Notifier implements NodeAlarmSource, AutoCloseable {
      */
     static final int WARM_UP_CHECKS = 4;
 
-    /** The number of consecutive failed checks at which a failure becomes an alarm. */
+    /** The number of failed checks at which undelivered notifications become an alarm. */
     private static final int FAILURES_FOR_ALARM = 3;
 
     private static final Logger LOG = LoggerFactory.getLogger(Notifier.class);
-    private static final List<String> KINDS_BY_URGENCY =
-            Stream.of(Alarm.Kind.values()).map(Enum::name).toList();
 
     private final String node;
     private final String type;
@@ -58,7 +54,8 @@ public final class Notifier implements NodeAlarmSource, AutoCloseable {
     private @Nullable Thread sending;
     private @Nullable AlarmReceiver lastReceiver;
 
-    /** Accessed only by the current sending thread. */
+    // The following fields are accessed only by the current sending thread.
+    private final SendOrder order = new SendOrder();
     private int failures;
 
     /**
@@ -127,29 +124,49 @@ public final class Notifier implements NodeAlarmSource, AutoCloseable {
         // Copy first, so that a successor knows of a start that the receiver may have accepted.
         copies.synchronize();
         outbox.removeDuplicates(System.currentTimeMillis());
-        List<Notification> pending = new ArrayList<>(outbox.pending());
+        List<Notification> pending = outbox.pending();
         if (pending.isEmpty()) {
             return;
         }
-        pending.sort(
-                Comparator.comparingInt(
-                        each -> KINDS_BY_URGENCY.indexOf(each.episode().alarm().kind())));
-        try {
-            for (int i = 0; i < to.messagesPerCheck() && !pending.isEmpty() && !isClosed; i++) {
-                List<Notification> group = pending.subList(0, groupSize(to, pending));
-                List<String> refused = to.send(Notification.message(node, group));
-                group.forEach(outbox::markDelivered);
-                group.clear();
-                failures = 0;
-                reportRefused(refused);
+        for (int i = 0; i < to.messagesPerCheck() && !pending.isEmpty() && !isClosed; i++) {
+            List<Notification> group = order.next(pending, each -> fits(to, each));
+            try {
+                deliver(to, group);
+            } catch (RuntimeException e) {
+                order.failed(group);
+                recordFailure(pending.size(), describe(e));
+                break;
             }
-        } catch (ManagementException e) {
-            recordFailure(pending.size(), e.getMessage());
-        } catch (RuntimeException e) {
-            // Name only the class, because the message may quote a secret URL.
-            recordFailure(pending.size(), "Internal error: " + e.getClass().getName());
+            pending = outbox.pending();
         }
         copies.synchronize();
+    }
+
+    private void deliver(AlarmReceiver to, List<Notification> group) {
+        List<String> refused = to.send(Notification.message(node, group));
+        group.forEach(outbox::markDelivered);
+        order.delivered(group);
+        if (!order.retainFailuresOf(outbox.pending())) {
+            failures = 0;
+            problems = List.of();
+        }
+        if (!refused.isEmpty()) {
+            String message = AlarmReceiver.describeRefused(refused);
+            LOG.warn("{}", message);
+            problems = problem("RECIPIENT_REFUSED", refused.size(), message);
+        }
+    }
+
+    /** Omits the message of an unexpected exception, because it may quote a secret URL. */
+    private static @Nullable String describe(RuntimeException failure) {
+        return failure instanceof ManagementException
+                ? failure.getMessage()
+                : "Internal error: "
+                        + failure.getClass().getName()
+                        + Stream.of(failure.getStackTrace())
+                                .limit(1)
+                                .map(frame -> " at " + frame)
+                                .collect(Collectors.joining());
     }
 
     private void recordFailure(int waiting, @Nullable String message) {
@@ -159,26 +176,8 @@ public final class Notifier implements NodeAlarmSource, AutoCloseable {
         }
     }
 
-    private int groupSize(AlarmReceiver to, List<Notification> pending) {
-        int size = 1;
-        while (size < pending.size()
-                && to.acceptsGroup(
-                        String.valueOf(
-                                Notification.message(node, pending.subList(0, size + 1))
-                                        .get("text")))) {
-            size++;
-        }
-        return size;
-    }
-
-    private void reportRefused(List<String> refused) {
-        if (refused.isEmpty()) {
-            problems = List.of();
-            return;
-        }
-        String message = AlarmReceiver.describeRefused(refused);
-        LOG.warn("{}", message);
-        problems = problem("RECIPIENT_REFUSED", refused.size(), message);
+    private boolean fits(AlarmReceiver to, List<Notification> group) {
+        return to.acceptsGroup(String.valueOf(Notification.message(node, group).get("text")));
     }
 
     private List<ReplicaAlarm> problem(String kind, long value, @Nullable String message) {

@@ -58,6 +58,7 @@ final class NotifierTest {
     private final Path directory;
     private volatile WebHookFormat format = WebHookFormat.GENERIC;
     private volatile boolean isRefusing;
+    private volatile String forbiddenWord = "unused";
 
     /** A node with a real transport. Node n1 connects to n2. */
     private final class Node {
@@ -125,12 +126,14 @@ final class NotifierTest {
     private void respond(HttpExchange exchange) throws IOException {
         try (exchange) {
             JsonNode body = new ObjectMapper().readTree(exchange.getRequestBody());
-            if (!isRefusing) {
+            boolean isRefused = isRefusing || body.toString().contains(forbiddenWord);
+            if (!isRefused) {
                 accepted.add(body);
             }
             String response =
-                    isRefusing ? "{\"errcode\":130101}" : "{\"errcode\":0,\"code\":0,\"ok\":true}";
-            exchange.sendResponseHeaders(200, 0);
+                    isRefused ? "{\"errcode\":130101}" : "{\"errcode\":0,\"code\":0,\"ok\":true}";
+            exchange.sendResponseHeaders(
+                    isRefused && format == WebHookFormat.GENERIC ? 400 : 200, 0);
             exchange.getResponseBody().write(response.getBytes(StandardCharsets.UTF_8));
         }
     }
@@ -178,6 +181,28 @@ final class NotifierTest {
         assertEquals(List.of(BEGUN, OVER), events());
         assertEquals("over", accepted.getLast().path("event").asText());
         assertEquals("n1", accepted.getLast().path("of").asText());
+        assertEquals(List.of(), node.notifier.alarms());
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"GENERIC", "DINGTALK"})
+    void anEventThatIsAlwaysRejectedHoldsBackNoOther(WebHookFormat used) throws Exception {
+        format = used;
+        forbiddenWord = "g3";
+        Map<Cause, Long> found = new HashMap<>();
+        IntStream.range(0, 8).forEach(i -> found.put(new Cause(Kind.NO_MASTER, "g" + i), 0L));
+        Node node = alone();
+        node.check(2 * CHECKS_PER_MINUTE, found);
+        assertEquals(7, events().size(), events()::toString);
+
+        found.putAll(FULL);
+        node.check(2, found);
+        assertEquals(BEGUN, events().getLast());
+        assertEquals("NOTIFICATION_FAILED", node.notifier.alarms().getFirst().kind());
+
+        forbiddenWord = "unused";
+        node.check(1, found);
+        assertEquals("begun: broker group g3 has no master", events().getLast());
         assertEquals(List.of(), node.notifier.alarms());
     }
 
