@@ -84,7 +84,9 @@ public final class ReceiveCommand extends ClusterCommand {
             names = "--wait",
             paramLabel = "SECONDS",
             defaultValue = "0",
-            description = "How long to wait for new messages (${DEFAULT-VALUE}).")
+            description =
+                    "How long to wait for new messages (${DEFAULT-VALUE}). Reading those that are"
+                            + " already stored can take longer.")
     private int waitSeconds;
 
     /**
