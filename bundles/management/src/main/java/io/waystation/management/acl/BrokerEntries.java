@@ -14,13 +14,14 @@ final class BrokerEntries {
     /** Returns the entries of the shared store that this node's brokers need. */
     static Map<String, String> select(Map<String, String> shared) {
         Map<String, String> values = new TreeMap<>(shared);
-        values.keySet()
-                .removeIf(
-                        key ->
-                                !StoredClientUsers.isOwn(key)
-                                        && !key.startsWith(StoredCertificates.PREFIX)
-                                        && !key.startsWith(StoredQuotas.PREFIX)
-                                        && !key.equals(Setting.SOFAMQ_SIGNATURE.key()));
+        values.keySet().removeIf(key -> !includes(key));
         return values;
+    }
+
+    static boolean includes(String key) {
+        return StoredClientUsers.isOwn(key)
+                || key.startsWith(StoredCertificates.PREFIX)
+                || key.startsWith(StoredQuotas.PREFIX)
+                || key.equals(Setting.SOFAMQ_SIGNATURE.key());
     }
 }

@@ -65,7 +65,6 @@ public final class ClientUsers {
 
     private final ActionContext context;
     private final KeyValueCache shared;
-    private final NodeAccess access;
     private final GroupReader reader;
     private final KeyUseSurvey survey;
     private final ClusterFeatures features;
@@ -73,13 +72,11 @@ public final class ClientUsers {
     public ClientUsers(
             ActionContext context,
             KeyValueCache shared,
-            NodeAccess access,
             GroupReader reader,
             KeyUseSurvey survey,
             ClusterFeatures features) {
         this.context = context;
         this.shared = shared;
-        this.access = access;
         this.reader = reader;
         this.survey = survey;
         this.features = features;
@@ -329,6 +326,5 @@ public final class ClientUsers {
 
     private void change(UnaryOperator<Map<String, String>> work) {
         shared.change(now -> work.apply(now.values()));
-        access.refresh();
     }
 }

@@ -287,7 +287,8 @@ public final class NodeAccess implements ClientAccess, NodeAlarmSource {
     /**
      * Connects this component to the console's key-value store. If the store has lost the client
      * users, they are restored from this node's cached copy. From then on, a standalone node reads
-     * its rules from that store.
+     * its rules from that store. Any change that is made through it, also by a restore or by the
+     * other site, is in force on this node before the call returns.
      */
     public void follow(KeyValueCache console) {
         synchronized (this) {
@@ -307,6 +308,12 @@ public final class NodeAccess implements ClientAccess, NodeAlarmSource {
                 standaloneStore = () -> console.view().stored();
             }
         }
+        console.onChange(
+                keys -> {
+                    if (keys.stream().anyMatch(BrokerEntries::includes)) {
+                        refresh();
+                    }
+                });
         if (isStandalone) {
             standaloneRefresh.tryNow();
         }

@@ -71,7 +71,6 @@ public final class ClientCertificateActions {
      *
      * @param withNodeUser extends changes of the given key-values to create the nodes' own client
      *     user, by which the preview tells their connections from those of applications
-     * @param refresh makes this node's ports apply the shared store
      * @param data the node's data directory
      */
     public record Node(
@@ -80,7 +79,6 @@ public final class ClientCertificateActions {
             NodeTls tls,
             ClientAccess access,
             BinaryOperator<Map<String, String>> withNodeUser,
-            Runnable refresh,
             Path data) {}
 
     public ClientCertificateActions(ActionContext context, Node node, Connections connections) {
@@ -318,7 +316,6 @@ public final class ClientCertificateActions {
                         throw new ManagementException(
                                 Reason.INVALID, String.valueOf(e.getMessage()), e);
                     }
-                    node.refresh.run();
                     return describe();
                 });
     }

@@ -33,25 +33,21 @@ public final class Quotas {
     private final KeyValueCache shared;
     private final ClusterFeatures features;
     private final Supplier<Map<String, List<ReplicaFacts>>> replicas;
-    private final Runnable refreshLocal;
 
     /**
      * Creates the feature.
      *
      * @param replicas queries the replicas of all broker groups
-     * @param refreshLocal makes this node's brokers apply a change
      */
     public Quotas(
             ActionContext context,
             KeyValueCache shared,
             ClusterFeatures features,
-            Supplier<Map<String, List<ReplicaFacts>>> replicas,
-            Runnable refreshLocal) {
+            Supplier<Map<String, List<ReplicaFacts>>> replicas) {
         this.context = context;
         this.shared = shared;
         this.features = features;
         this.replicas = replicas;
-        this.refreshLocal = refreshLocal;
     }
 
     @Endpoint(
@@ -103,7 +99,6 @@ public final class Quotas {
                                 Reason.CONFLICT, features.refusal(FeatureLevel.V3, "A quota"));
                     }
                     shared.change(now -> StoredQuotas.put(now, quota));
-                    refreshLocal.run();
                 });
         return quota;
     }
@@ -116,7 +111,6 @@ public final class Quotas {
                 new Change(key, describe(key), ""),
                 () -> {
                     shared.change(now -> StoredQuotas.delete(now, key));
-                    refreshLocal.run();
                 });
     }
 

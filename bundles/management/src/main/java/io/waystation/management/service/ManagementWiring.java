@@ -129,16 +129,18 @@ final class ManagementWiring {
         openIdConnect = new OpenIdConnect(shared.keyValues()::current, clock);
         externalUsers = new ExternalUsers(List.of(directory, openIdConnect), guard, sessions);
         access.clientAudit().attach(shared.audit());
+        SecurityBroadcast broadcast = new SecurityBroadcast(transport, nodeCalls);
+        // This listener comes first, so that a failure to apply a change here hides it from no
+        // node.
+        shared.keyValues().onChange(broadcast::announce);
         access.follow(shared.keyValues());
         KeyUseSurvey.serve(nodeCalls, access);
         protocols.follow(shared.keyValues());
-        SecurityBroadcast broadcast = new SecurityBroadcast(transport, nodeCalls);
         broadcast.serve(
                 () -> {
                     access.refresh();
                     shared.keyValues().refresh();
                 });
-        shared.keyValues().onClusterChange(broadcast::announce);
         cluster =
                 new Cluster(
                         () -> lookup.nameServers(topology.current()),

@@ -158,7 +158,6 @@ final class UserFeatures {
                                 cluster.tls(),
                                 parts.access(),
                                 NodeAccess::withNodeUser,
-                                parts.access()::refresh,
                                 parts.data()),
                         connections);
         sites = new Sites(context, parts.container());
@@ -194,17 +193,10 @@ final class UserFeatures {
                 new ClientUsers(
                         context,
                         parts.shared(),
-                        parts.access(),
                         reader,
                         new KeyUseSurvey(parts.nodeCalls(), known),
                         parts.features());
-        quotas =
-                new Quotas(
-                        context,
-                        parts.shared(),
-                        parts.features(),
-                        reader::queryReplicas,
-                        parts.access()::refresh);
+        quotas = new Quotas(context, parts.shared(), parts.features(), reader::queryReplicas);
         sessions = new Sessions(context, session, parts.guard(), parts.sessions());
         secrets = new Secrets(context, parts.secrets(), parts.shared());
         audit = new AuditLog(context, parts.audit());

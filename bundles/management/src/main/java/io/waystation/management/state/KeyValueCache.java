@@ -69,7 +69,7 @@ public final class KeyValueCache implements AutoCloseable {
     private @Nullable KeyValues inRows;
 
     private Consumer<KeyValues> follower = _ -> {};
-    private volatile Consumer<Set<String>> onClusterChange = _ -> {};
+    private volatile Consumer<Set<String>> onChange = _ -> {};
 
     /**
      * Whether this node is importing its cached values into the cluster, because the controller's
@@ -129,11 +129,11 @@ public final class KeyValueCache implements AutoCloseable {
     }
 
     /**
-     * Sets the listener that {@link #change} calls with the changed keys before it returns. It is
-     * not called on a standalone node.
+     * Adds a listener that {@link #change} calls with the changed keys before it returns. It runs
+     * without a lock of this cache, and its exception fails the call but does not undo the change.
      */
-    public void onClusterChange(Consumer<Set<String>> listener) {
-        onClusterChange = listener;
+    public synchronized void onChange(Consumer<Set<String>> listener) {
+        onChange = onChange.andThen(listener);
     }
 
     /**
@@ -233,12 +233,12 @@ public final class KeyValueCache implements AutoCloseable {
      * @throws ManagementException FAILED if the controller has no leader
      */
     public void change(Function<KeyValues, Map<String, String>> work) {
-        change(encrypting(work, source.isPresent()), onClusterChange);
+        change(encrypting(work, source.isPresent()), onChange);
     }
 
     /** Like {@link #change}, for values that are already in their stored form. */
     public void changeStored(Function<SecretView, Map<String, String>> work) {
-        change(work, onClusterChange);
+        change(work, onChange);
     }
 
     private Function<SecretView, Map<String, String>> encrypting(
@@ -258,6 +258,7 @@ public final class KeyValueCache implements AutoCloseable {
             }
             if (source.isEmpty()) {
                 if (changeLocally(seen.revision(), changes)) {
+                    listener.accept(changes.keySet());
                     return;
                 }
             } else if (source.get().change(seen.revision(), changes)) {

@@ -13,9 +13,11 @@ import io.waystation.management.service.ConsoleSynchronizer;
 import io.waystation.management.state.H2Database;
 import io.waystation.management.state.KeyValueCache;
 import io.waystation.management.state.ManualSubscription;
+import io.waystation.management.transfer.SiteSettings;
 import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.file.DurableFiles;
+import io.waystation.spi.site.SharedSettings;
 import io.waystation.spi.store.BackupSettings;
 
 import jdk.jfr.Recording;
@@ -34,6 +36,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.sql.SQLException;
+import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -67,7 +70,6 @@ final class SecurityDurabilityTest {
 
         void change(UnaryOperator<Map<String, String>> work) {
             store.change(now -> work.apply(now.values()));
-            access.refresh();
         }
 
         void restrictAccess() {
@@ -124,6 +126,34 @@ final class SecurityDurabilityTest {
 
     private static ClientUser user(String name) {
         return new ClientUser(name, false, Map.of(), Map.of());
+    }
+
+    @Test
+    void aChangeFromTheOtherSiteIsInForceWhenItsMergeReturns() {
+        try (Node node = new Node(home)) {
+            SiteSettings settings =
+                    new SiteSettings(
+                            node.store,
+                            Optional.empty(),
+                            _ -> true,
+                            _ -> {},
+                            InstantSource.system());
+            node.change(_ -> Map.of("account.ada", ""));
+            node.restrictAccess();
+            List<SharedSettings.Section> restricted =
+                    settings.export().stream()
+                            .map(
+                                    each ->
+                                            new SharedSettings.Section(
+                                                    each.name(), Long.MAX_VALUE / 2, each.values()))
+                            .toList();
+            node.change(seen -> ClientUserChanges.control(seen, false));
+            assertFalse(node.access.rules().isOn());
+
+            settings.merge(restricted, false);
+
+            node.assertRestricted();
+        }
     }
 
     @Test
