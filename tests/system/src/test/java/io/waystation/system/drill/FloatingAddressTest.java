@@ -2,8 +2,6 @@ package io.waystation.system.drill;
 
 import static io.waystation.system.drill.SwitchedNetwork.address;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.waystation.system.server.CommandLine;
 import io.waystation.system.server.Locations;
 import io.waystation.system.server.Prerequisites;
@@ -95,7 +93,7 @@ final class FloatingAddressTest {
             nodes.get(master).destroyForcibly().waitFor();
         }
 
-        int successor = awaitHolder(network, master);
+        awaitHolder(network, master);
         awaitDelivery(System.currentTimeMillis());
 
         for (String version : VERSIONS) {
@@ -106,14 +104,23 @@ final class FloatingAddressTest {
                     longestGapMs(version, "sent", startMs),
                     longestGapMs(version, "received", startMs));
         }
-        assertTrue(
-                network.run(0, "ss -Htn state established dst " + FLOATING).lines().count()
-                        >= 2L * VERSIONS.size(),
-                "all clients use the floating address on n" + successor);
+        awaitAllClientsOnFloatingAddress(network);
         network.run(0, "ip link set port" + master + " master eth0");
         if (failure != Failure.PARTITIONED_FROM_PEERS) {
             startNode(network, master);
         }
+    }
+
+    /**
+     * Delivery does not imply this: a consumer that refreshed its route during the election reads
+     * from a slave until its next refresh.
+     */
+    private static void awaitAllClientsOnFloatingAddress(SwitchedNetwork network) {
+        await().until(
+                        () -> network.run(0, "ss -Htn state established").lines().toList(),
+                        connections ->
+                                connections.stream().filter(line -> line.contains(FLOATING)).count()
+                                        >= 2L * VERSIONS.size());
     }
 
     /**
