@@ -17,13 +17,17 @@ import java.nio.file.StandardOpenOption;
  * thread at a time may write.
  */
 final class ChannelFile implements JournalFile {
-    private static final int ZEROS_LENGTH = 1 << 20;
+    /**
+     * The size of each write of a preallocation. Linux caches a file in units (folios) as large as
+     * the writes that created it, and every later write and fsync visits all blocks of its unit.
+     */
+    private static final int ZEROS_LENGTH = 64 << 10;
 
     /**
      * The number of bytes that preallocation writes between fsyncs, so that it never fills the
      * device's I/O queue.
      */
-    private static final int ZEROS_UNFORCED_MAX = 8 << 20;
+    private static final int ZEROS_UNFORCED_MAX = 2 << 20;
 
     private final Object reopenLock = new Object();
     private volatile Path path;
