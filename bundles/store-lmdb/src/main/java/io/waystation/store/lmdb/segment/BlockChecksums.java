@@ -38,6 +38,10 @@ final class BlockChecksums implements StoreScrub {
     private static final Logger LOG = LoggerFactory.getLogger(BlockChecksums.class);
     private static final long MAGIC = 0x57_53_42_4C_4F_43_4B_31L; // ASCII "WSBLOCK1"
     private static final int BLOCK_BYTES = 1 << 20;
+
+    /** A block is read in parts that fit into the CPU cache, because each is copied twice. */
+    private static final int READ_BYTES = 64 << 10;
+
     private static final int HEADER_LENGTH = 2 * Long.BYTES;
 
     private final Segment segment;
@@ -45,7 +49,7 @@ final class BlockChecksums implements StoreScrub {
     private final long length;
     private final @Nullable ByteBuffer stored;
     private final ByteBuffer computed;
-    private final byte[] block = new byte[BLOCK_BYTES];
+    private final byte[] part = new byte[READ_BYTES];
     private long offset;
 
     BlockChecksums(Segment segment) {
@@ -85,19 +89,28 @@ final class BlockChecksums implements StoreScrub {
             return DONE;
         }
         int bytes = (int) Math.min(BLOCK_BYTES, length - offset);
-        try (RandomAccessFile data = open()) {
-            data.seek(offset);
-            data.readFully(block, 0, bytes);
-        } catch (IOException e) {
-            throw segment.damaged("the block at offset " + offset + " cannot be read (" + e + ")");
-        }
-        int crc = crc(block, bytes);
+        int crc = crcOfBlock(bytes);
         if (stored != null && stored.getInt(computed.position()) != crc) {
             throw segment.damaged("the block at offset " + offset + " has the wrong checksum");
         }
         computed.putInt(crc);
         offset += bytes;
         return bytes;
+    }
+
+    private int crcOfBlock(int bytes) {
+        CRC32C crc = new CRC32C();
+        try (RandomAccessFile data = open()) {
+            data.seek(offset);
+            for (int remaining = bytes; remaining > 0; remaining -= READ_BYTES) {
+                int count = Math.min(READ_BYTES, remaining);
+                data.readFully(part, 0, count);
+                crc.update(part, 0, count);
+            }
+        } catch (IOException e) {
+            throw segment.damaged("the block at offset " + offset + " cannot be read (" + e + ")");
+        }
+        return (int) crc.getValue();
     }
 
     /**
