@@ -69,7 +69,7 @@ final class Flusher implements Runnable {
         this.intervalMs = intervalMs;
     }
 
-    /** Signals that a full generation is ready to be flushed. */
+    /** Signals that a generation is ready to be flushed. */
     void wake() {
         lock.lock();
         try {
@@ -106,8 +106,8 @@ final class Flusher implements Runnable {
     }
 
     /**
-     * Waits until a generation is full and ready to flush, or until the timeout expires. After a
-     * failed flush, always waits for the timeout.
+     * Waits until a generation is ready to flush, or until the timeout expires. After a failed
+     * flush, always waits for the timeout.
      *
      * @return false if the flusher must stop
      */

@@ -26,7 +26,7 @@ final class Indexer {
     private final LmdbStateTable state;
     private final QueueTable queues;
     private final LongFunction<LmdbQueueIndex> queueFactory;
-    private final long generationBytes;
+    private final FlushPolicy policy;
 
     /**
      * The generations in memory, oldest first; the last one receives applied frames. The array is
@@ -37,24 +37,20 @@ final class Indexer {
     private long lastNumber;
     private @Nullable LmdbQueueIndex lastQueue;
 
-    /**
-     * Creates an indexer with one empty generation.
-     *
-     * @param generationBytes the size at which a generation is frozen and the next one starts
-     */
+    /** Creates an indexer with one empty generation. */
     Indexer(
             StoreProgress progress,
             LogGaps gaps,
             LmdbStateTable state,
             QueueTable queues,
             LongFunction<LmdbQueueIndex> queueFactory,
-            long generationBytes) {
+            FlushPolicy policy) {
         this.progress = progress;
         this.gaps = gaps;
         this.state = state;
         this.queues = queues;
         this.queueFactory = queueFactory;
-        this.generationBytes = generationBytes;
+        this.policy = policy;
         this.generations = new Generation[] {newGeneration(progress.appliedPosition())};
     }
 
@@ -65,7 +61,7 @@ final class Indexer {
     /**
      * Applies the next frame.
      *
-     * @return true if a generation is now full and ready to be flushed
+     * @return true if a generation has become ready to be flushed
      */
     synchronized boolean apply(long index, @Nullable BatchRecord record, StateChanges changes) {
         Check.that(
@@ -74,6 +70,7 @@ final class Indexer {
                 index,
                 progress.appliedIndex());
         Generation generation = active();
+        boolean wasReady = isWorthFlushing(generation);
         long end = progress.appliedPosition();
         int messages = 0;
         if (record != null) {
@@ -93,11 +90,15 @@ final class Indexer {
                 messages,
                 progress.trimmedPosition());
         state.apply(changes, progress, index, end);
-        boolean isFull = generation.bytes() >= generationBytes;
+        boolean isFull = policy.isFull(generation.bytes());
         if (isFull) {
             startGeneration();
         }
-        return isFull;
+        return isFull || (!wasReady && isWorthFlushing(generation));
+    }
+
+    private boolean isWorthFlushing(Generation generation) {
+        return policy.isWorthFlushing(generation.bytes(), generation.runs().size());
     }
 
     private int indexMessages(Generation generation, BatchRecord record) {

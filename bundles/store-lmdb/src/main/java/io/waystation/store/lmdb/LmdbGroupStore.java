@@ -147,7 +147,8 @@ final class LmdbGroupStore implements GroupStore {
                         health);
         cleanups.push(sources.tail()::close);
         this.indexer =
-                new Indexer(progress, gaps, state, queues, this::newQueue, settings.lmdbBytes());
+                new Indexer(
+                        progress, gaps, state, queues, this::newQueue, FlushPolicy.of(settings));
         this.throttle = new WriteThrottle(sources, settings.tailBytes(), settings.lmdbBytes());
         this.messageLog = new LmdbMessageLog(sources, throttle, settings.flush(), this::reset);
         this.finder = new LmdbMessageFinder(sources, indexer);

@@ -23,9 +23,9 @@
  *       reported as durable; with {@code async} a background thread fsyncs periodically.
  *   <li><b>Apply.</b> The broker applies each committed frame. Its index entries and state changes
  *       go into an in-memory <i>generation</i>, and become visible to readers atomically.
- *   <li><b>Flush.</b> When a generation reaches {@code store.lmdb.bytes}, or after {@code
- *       store.lmdb.intervalMs}, it is written to the last segment and then to the state. Its tail
- *       blocks and journal files are then released. If flushing falls behind, appends are
+ *   <li><b>Flush.</b> When a generation is large enough for the {@link FlushPolicy}, or after
+ *       {@code store.lmdb.intervalMs}, it is written to the last segment and then to the state. Its
+ *       tail blocks and journal files are then released. If flushing falls behind, appends are
  *       throttled, and are refused with {@code RETRY} once the journal is full.
  *   <li><b>Seal and delete.</b> A full segment is sealed and becomes immutable. A segment that lies
  *       entirely before the trim position is deleted, unless it is the last.

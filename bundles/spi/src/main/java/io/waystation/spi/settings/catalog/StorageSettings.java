@@ -51,7 +51,8 @@ final class StorageSettings {
                             "store.lmdb.bytes",
                             new Whole(64 * KIB, 256 * MIB),
                             8 * MIB,
-                            "Amount of data copied from the journal to LMDB in one transaction."),
+                            "Maximum amount of data copied from the journal to LMDB in one"
+                                    + " transaction."),
                     Setting.node(
                             "store.lmdb.intervalMs",
                             new Whole(10, 600_000),
