@@ -51,6 +51,11 @@ final class LocalLog {
         return log.bounds().lastIndex();
     }
 
+    /** Returns whether the frame at the index has been trimmed. */
+    boolean isTrimmed(long index) {
+        return index < log.bounds().firstIndex();
+    }
+
     /**
      * Returns whether this log has contained all committed frames at some point since it was
      * opened. Until then it may be an outdated copy.

@@ -2,11 +2,9 @@ package io.waystation.replication.masterslave;
 
 import io.waystation.replication.masterslave.Message.Accept;
 import io.waystation.replication.masterslave.Message.Ack;
-import io.waystation.replication.masterslave.Message.Append;
 import io.waystation.replication.masterslave.Message.Follow;
 import io.waystation.replication.masterslave.Message.Hello;
 import io.waystation.replication.masterslave.Message.Probe;
-import io.waystation.replication.masterslave.Message.Rebuild;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
@@ -22,7 +20,6 @@ import io.waystation.spi.store.StoreDamagedException;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -36,7 +33,6 @@ import java.util.stream.Collectors;
  * and replicates records until the role ends. Confined to the group's executor.
  */
 final class MasterRole implements Role {
-    private static final int MESSAGE_BYTES = 256 << 10;
     private static final long NOT_STARTED = Long.MAX_VALUE;
 
     private final ReplicaContext context;
@@ -48,6 +44,7 @@ final class MasterRole implements Role {
     private final InSyncSet inSync;
     private final LagTracker lag;
     private final LateReplicas late;
+    private final FollowerFeed feed;
     private final Map<NodeId, Follower> followers = new TreeMap<>();
 
     /** The index of the last frame written by {@link TermStart}, or {@link #NOT_STARTED}. */
@@ -84,6 +81,7 @@ final class MasterRole implements Role {
         this.inSync = new InSyncSet(context.ports().mastership(), election);
         this.lag = new LagTracker(lagMaxNs());
         this.late = new LateReplicas(context, log, inSync);
+        this.feed = new FollowerFeed(context, log, term, () -> committedIndex);
         disconnectedNodes.forEach(node -> follower(node).disconnect());
     }
 
@@ -113,7 +111,7 @@ final class MasterRole implements Role {
         try {
             List<LogFrame> first = TermStart.write(context, log, inSync.confirmed());
             startIndex = first.getLast().index();
-            replicate();
+            replicate(first);
         } catch (WaystationException e) {
             if (e.category() != Category.RETRY) {
                 throw e;
@@ -151,17 +149,19 @@ final class MasterRole implements Role {
             throw new WaystationException(Category.RETRY, noLeaseMessage());
         }
         long index = log.lastIndex() + 1;
-        log.append(List.of(new LogFrame(index, term, FrameKind.RECORD, record.bytes())));
+        List<LogFrame> frames =
+                List.of(new LogFrame(index, term, FrameKind.RECORD, record.bytes()));
+        log.append(frames);
         acks.proposed(index, record.endPosition());
-        replicate();
+        replicate(frames);
     }
 
     /**
      * Sends new frames to the slaves before the local fsync starts, so that all replicas write in
      * parallel.
      */
-    private void replicate() {
-        sendPendingToAll();
+    private void replicate(List<LogFrame> appended) {
+        followers.values().forEach(follower -> feed.sendAppended(follower, appended));
         log.fsync();
     }
 
@@ -237,9 +237,9 @@ final class MasterRole implements Role {
         advanceCommit();
         for (Follower follower : followers.values()) {
             if (follower.isFollowing()) {
-                sendPending(follower);
+                feed.sendPending(follower);
                 if (follower.needsHeartbeat(committedIndex)) {
-                    heartbeat(follower);
+                    feed.sendHeartbeat(follower);
                 }
             }
         }
@@ -277,8 +277,8 @@ final class MasterRole implements Role {
         late.onReturned(follower.node());
         long index = log.lastIndexUpTo(hello.index(), hello.indexTerm());
         Term indexTerm = log.termAt(index);
-        if (indexTerm == null || isTrimmed(index + 1)) {
-            send(follower.node(), new Rebuild(term, hello.session()));
+        if (indexTerm == null || log.isTrimmed(index + 1)) {
+            feed.sendRebuild(follower);
         } else {
             late.respond(
                     follower,
@@ -287,16 +287,11 @@ final class MasterRole implements Role {
         }
     }
 
-    /** Returns whether the frame at the index has been trimmed. */
-    private boolean isTrimmed(long index) {
-        return index < log.bounds().firstIndex();
-    }
-
     private void onFollow(Follower follower, Follow follow) {
         follower.follow(follow.index(), follow.durableIndex());
         late.onFollowing(follower.node());
         startTerm();
-        sendPending(follower);
+        feed.sendPending(follower);
         advanceCommit();
     }
 
@@ -306,77 +301,7 @@ final class MasterRole implements Role {
         if (!inSync.contains(follower.node())) {
             updateInSyncSet();
         }
-        sendPending(follower);
-    }
-
-    private void sendPendingToAll() {
-        followers.values().forEach(this::sendPending);
-    }
-
-    /** Sends the slave the frames that it lacks, as far as its in-flight window allows. */
-    private void sendPending(Follower follower) {
-        long last = log.lastIndex();
-        while (follower.isFollowing()
-                && follower.nextIndex() <= last
-                && follower.hasWindowSpace()) {
-            if (isTrimmed(follower.nextIndex())) {
-                send(follower.node(), new Rebuild(term, follower.session()));
-                return;
-            }
-            List<LogFrame> frames = framesFrom(follower.nextIndex(), last);
-            if (frames.isEmpty() || !send(follower, frames)) {
-                return;
-            }
-            follower.sent(frames);
-        }
-    }
-
-    /**
-     * Returns as many frames as fit into one message, but at least one. The list is empty if the
-     * first frame is trimmed or damaged.
-     */
-    private List<LogFrame> framesFrom(long index, long last) {
-        List<LogFrame> frames = new ArrayList<>();
-        int bytes = 0;
-        LogFrame frame = intactFrame(index);
-        while (frame != null
-                && (frames.isEmpty() || bytes + frame.payload().remaining() <= MESSAGE_BYTES)) {
-            frames.add(frame);
-            bytes += frame.payload().remaining();
-            frame = frame.index() < last ? intactFrame(frame.index() + 1) : null;
-        }
-        return frames;
-    }
-
-    /**
-     * Returns a frame, or null if it is missing or damaged. Damage then stalls only one slave's
-     * catch-up instead of stopping this master, and the store reports it.
-     */
-    private @Nullable LogFrame intactFrame(long index) {
-        try {
-            return log.read(index);
-        } catch (StoreDamagedException recorded) {
-            return null;
-        }
-    }
-
-    private void heartbeat(Follower follower) {
-        send(follower, List.of());
-    }
-
-    private boolean send(Follower follower, List<LogFrame> frames) {
-        return send(
-                follower.node(),
-                new Append(
-                        term,
-                        follower.session(),
-                        follower.nextIndex() - 1,
-                        committedIndex,
-                        frames));
-    }
-
-    private boolean send(NodeId to, Message message) {
-        return context.ports().transport().send(to, message.encode());
+        feed.sendPending(follower);
     }
 
     // The methods below maintain the in-sync set.
