@@ -24,6 +24,9 @@ import java.util.function.Consumer;
 public final class FloatingEndpoint implements AutoCloseable {
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
+    /** The interval for a group without a floating address, which only waits for the setting. */
+    private static final long IDLE_POLL_NS = TimeUnit.SECONDS.toNanos(1);
+
     private final GroupAlarms alarms;
     private final ReplicaView replica;
     private final NodeClock clock;
@@ -62,10 +65,16 @@ public final class FloatingEndpoint implements AutoCloseable {
      * closed. Runs the callback whenever the endpoint to publish changes. Thread-safe.
      */
     public void watch(SerialExecutor executor, Runnable onChange) {
+        pollAfter(POLL_NS, executor, onChange);
+    }
+
+    private void pollAfter(long delayNs, SerialExecutor executor, Runnable onChange) {
         executor.schedule(
-                POLL_NS,
+                delayNs,
                 () -> {
-                    watch(executor, onChange);
+                    boolean isIdle =
+                            requested == null && FloatingAddress.of(replica.options()).isEmpty();
+                    pollAfter(isIdle ? IDLE_POLL_NS : POLL_NS, executor, onChange);
                     String before = endpoint;
                     if (!refresh().equals(before)) {
                         onChange.run();

@@ -101,7 +101,10 @@ public final class Voter {
                 }
                 // An election takes several round trips, so continue without waiting for the next
                 // tick.
-                tick();
+                if (response.votes().stream()
+                        .anyMatch(vote -> vote.hasExpired() || vote.hasAgreed())) {
+                    tick();
+                }
             }
             case ReplicaUnavailable unavailable ->
                     replicaTracker.markUnavailable(from, unavailable.group());

@@ -12,8 +12,8 @@ import io.waystation.spi.NodeId;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -50,6 +50,9 @@ final class VoterReconfiguration {
 
     private @Nullable Long polledNs;
     private @Nullable Long proposedNs;
+
+    /** The configured voters if no step was needed for them, until a voter reports a change. */
+    private @Nullable List<NodeId> reconciled;
 
     VoterReconfiguration(RaftMember self, LeaseTimes times, VoterPorts ports, VoterSet current) {
         this.self = self;
@@ -108,7 +111,9 @@ final class VoterReconfiguration {
     }
 
     void onMembershipResponse(NodeId from, MembershipResponse response) {
-        responses.put(from, response);
+        if (!response.equals(responses.put(from, response))) {
+            reconciled = null;
+        }
     }
 
     /**
@@ -116,10 +121,14 @@ final class VoterReconfiguration {
      *
      * @param configured the desired voters; if empty, the current voters are kept
      */
-    void tick(Collection<NodeId> configured) {
+    void tick(List<NodeId> configured) {
+        if (configured.equals(reconciled) && !isDue(polledNs, IDLE_POLL_INTERVAL_NS)) {
+            return;
+        }
         Set<NodeId> desired = new TreeSet<>(configured.isEmpty() ? current.nodes() : configured);
         RaftMembers members = ports.membership().members();
         boolean isDone = members != null && isDone(members, desired);
+        reconciled = isDone ? configured : null;
         if (isDue(polledNs, isDone ? IDLE_POLL_INTERVAL_NS : ACTIVE_POLL_INTERVAL_NS)) {
             polledNs = ports.nowNs();
             pollNodes(members, desired);

@@ -97,6 +97,35 @@ final class VoterReconfigurationTest implements VoterPorts, Membership {
         assertFalse(reconfiguration.mayPromise(B, 6));
     }
 
+    @Test
+    void newDesiredVoterIsAddedBeforeTheNextIdlePoll() {
+        reconfiguration.onMembershipResponse(A, new MembershipResponse(0, 4, true));
+        reconfiguration.onMembershipResponse(B, new MembershipResponse(7, 0, false));
+        tick(A);
+
+        reconfiguration.tick(List.of(A, B));
+
+        assertEquals(Set.of(new RaftMember(B, 7)), members.learners());
+    }
+
+    @Test
+    void voterThatLostItsDiskIsReplacedBeforeTheNextIdlePoll() {
+        RaftMember c = new RaftMember(C, 0);
+        members = new RaftMembers(Set.of(SELF, new RaftMember(B, 0), c), Set.of());
+        upToDate = Set.of(A, C);
+        reconfiguration.applied(new VoterSet(5, Map.of(A, 0, B, 0, C, 0)));
+        nodes().forEach(
+                        node ->
+                                reconfiguration.onMembershipResponse(
+                                        node, new MembershipResponse(0, 5, true)));
+        tick(A, B, C);
+
+        reconfiguration.onMembershipResponse(B, new MembershipResponse(7, 0, false));
+        reconfiguration.tick(List.of(A, B, C));
+
+        assertEquals(Set.of(SELF, c), members.voters());
+    }
+
     /** Advances the clock and runs one tick with the given desired voters. */
     private void tick(NodeId... desired) {
         nowNs += PAUSE_NS;
