@@ -86,25 +86,24 @@ final class FreshRun implements Callable<Integer> {
             int to = Math.min(from + intervalSeconds, seconds);
             fresh.add(interval(running, load, to - from, from + " to " + to + " s"));
         }
-        double perSecond =
-                fresh.stream().mapToLong(Outcome::acknowledged).sum()
-                        / fresh.stream().mapToDouble(Outcome::seconds).sum();
-        double longestMs = fresh.stream().mapToDouble(it -> it.latencyMs(100)).max().orElseThrow();
+        Outcome total = fresh.stream().reduce(Outcome::plus).orElseThrow();
         String share = "";
         if (warmSeconds > 0) {
             load.run(mode, Duration.ofSeconds(settleSeconds));
             Outcome warm = interval(running, load, warmSeconds, "warm");
             share =
                     String.format(
-                            Locale.ROOT, ", %.2f of the warm rate", perSecond / warm.perSecond());
+                            Locale.ROOT,
+                            ", %.2f of the warm rate",
+                            total.perSecond() / warm.perSecond());
         }
         System.out.printf(
                 Locale.ROOT,
                 "%nThe first %d s: %.0f msg/s%s; the longest acknowledged send took %.0f ms.%n",
                 seconds,
-                perSecond,
+                total.perSecond(),
                 share,
-                longestMs);
+                total.latencyMs(100));
     }
 
     private Outcome interval(Running running, SendLoad load, int length, String label) {

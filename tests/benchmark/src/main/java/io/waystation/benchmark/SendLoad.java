@@ -49,6 +49,17 @@ final class SendLoad {
     /** The result of one period of load. Latencies are in nanoseconds. */
     record Outcome(long acknowledged, long failed, double seconds, Histogram latencies) {
 
+        /** Returns the result of this period and another one together. */
+        Outcome plus(Outcome other) {
+            Histogram both = latencies.copy();
+            both.add(other.latencies);
+            return new Outcome(
+                    acknowledged + other.acknowledged,
+                    failed + other.failed,
+                    seconds + other.seconds,
+                    both);
+        }
+
         double perSecond() {
             return acknowledged / seconds;
         }

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -28,6 +29,7 @@ import java.util.stream.Stream;
  */
 final class Session {
     private static final int WARM_UP_GROUPS = 3;
+    private static final int MEASURED_GROUPS = 5;
 
     private final ServerKind kind;
     private final Flush flush;
@@ -123,8 +125,8 @@ final class Session {
     }
 
     /**
-     * Measures consumption from a backlog. The first groups warm up the client and the server; only
-     * the last group is measured.
+     * Measures consumption from a backlog. The first groups warm up the client and the server.
+     * Several are measured, because one takes only about two seconds.
      */
     private void consume(DefaultMQProducer producer, String topic) {
         Clients.createTopic(producer, topic);
@@ -133,7 +135,16 @@ final class Session {
         for (int i = 0; i < WARM_UP_GROUPS; i++) {
             load.backlog("G-warm-" + i, topic, plan.consumed());
         }
-        record(Mode.CONSUME, () -> load.backlog("G-measured", topic, plan.consumed()));
+        record(
+                Mode.CONSUME,
+                () ->
+                        IntStream.range(0, MEASURED_GROUPS)
+                                .mapToObj(
+                                        i ->
+                                                load.backlog(
+                                                        "G-measured-" + i, topic, plan.consumed()))
+                                .reduce(Outcome::plus)
+                                .orElseThrow());
     }
 
     private void record(Mode mode, Supplier<Outcome> load) {
