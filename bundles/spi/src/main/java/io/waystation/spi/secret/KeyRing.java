@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashSet;
@@ -50,7 +51,7 @@ public final class KeyRing {
     /** What the key files held when they were read. */
     private static final class Stored {
         final Set<String> ids = new HashSet<>();
-        final Set<Path> damaged = new HashSet<>();
+        boolean isDamaged;
         String current = "";
     }
 
@@ -163,11 +164,11 @@ public final class KeyRing {
         try {
             for (String line : Files.readAllLines(file, StandardCharsets.ISO_8859_1)) {
                 if (!parse(line.strip(), stored)) {
-                    stored.damaged.add(file);
+                    stored.isDamaged = true;
                 }
             }
         } catch (IOException e) {
-            stored.damaged.add(file);
+            stored.isDamaged = true;
             readProblem =
                     "Cannot read the key file %s (%s): make the node's user its owner"
                             .formatted(file, e);
@@ -213,14 +214,7 @@ public final class KeyRing {
         }
         Path file = outside(data, FILE);
         try {
-            if (stored.damaged.contains(file)) {
-                setAside(file);
-            }
-            DurableFiles.replace(
-                    file,
-                    text.toString(),
-                    PosixFilePermissions.asFileAttribute(
-                            PosixFilePermissions.fromString("rw-------")));
+            replace(file, text.toString());
             problem = "";
         } catch (IOException e) {
             problem =
@@ -230,13 +224,54 @@ public final class KeyRing {
     }
 
     /**
-     * Keeps a file that could not be read completely, because it may hold the only copy of a key.
+     * Replaces the file without overwriting it, because it may be damaged, or an operator may be
+     * putting back the only copy of a key. After a crash, the keys are read from the file aside.
      */
-    private static void setAside(Path file) throws IOException {
+    private void replace(Path file, String text) throws IOException {
+        Path next = file.resolveSibling(FILE + ".next");
+        DurableFiles.replace(
+                next,
+                text,
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        Path previous = unusedAside(file);
+        boolean hasPrevious = !Files.notExists(file, LinkOption.NOFOLLOW_LINKS);
+        try {
+            if (hasPrevious) {
+                DurableFiles.move(file, previous);
+            }
+            publish(next, file);
+        } finally {
+            Files.deleteIfExists(next);
+        }
+        DurableFiles.fsync(file.toAbsolutePath().resolveSibling(""));
+        if (hasPrevious && isRedundant(previous)) {
+            DurableFiles.delete(previous);
+        }
+    }
+
+    /** Unlike a rename, this fails if another file has arrived at the target meanwhile. */
+    private static void publish(Path source, Path target) throws IOException {
+        try {
+            Files.createLink(target, source);
+        } catch (IOException existsOrUnsupported) {
+            // For file systems without hard links. Its check of the target is not atomic.
+            Files.move(source, target);
+        }
+    }
+
+    /** Returns whether a file has only known keys. One without any may still be being written. */
+    private boolean isRedundant(Path file) {
+        Set<String> known = Set.copyOf(keys.keySet());
+        Stored stored = new Stored();
+        read(file, stored);
+        return !stored.isDamaged && !stored.ids.isEmpty() && known.containsAll(stored.ids);
+    }
+
+    private static Path unusedAside(Path file) {
         int number = 1;
         while (!Files.notExists(aside(file, number))) {
             number++;
         }
-        DurableFiles.move(file, aside(file, number));
+        return aside(file, number);
     }
 }
