@@ -13,6 +13,7 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -25,9 +26,13 @@ record Release(Path tree) {
 
     private static final long COMMAND_MINUTES_MAX = 30;
 
+    /** The flag that "Downgrading" in docs/upgrading.md prescribes for an earlier release. */
+    private static final String ACTIVATION_TIMEOUT_FLAG = "-Dds.lock.timeout.milliseconds=120000\n";
+
     /** Builds a commit from the Git history, unless an earlier test has already built it. */
     static synchronized Release build(String commit) throws IOException, InterruptedException {
         Path source = Locations.root().resolve("tests/system/target/release-" + commit);
+        Path tree = source.resolve("installer/target/waystation");
         Path built = source.resolve("built");
         if (Files.notExists(built)) {
             String archive = Files.createDirectories(source).resolve("source.tar").toString();
@@ -53,9 +58,13 @@ record Release(Path tree) {
                                     "installer",
                                     "-am")
                             .directory(source.toFile()));
+            Files.writeString(
+                    tree.resolve("etc/jvm.options"),
+                    ACTIVATION_TIMEOUT_FLAG,
+                    StandardOpenOption.APPEND);
             Files.createFile(built);
         }
-        return new Release(source.resolve("installer/target/waystation"));
+        return new Release(tree);
     }
 
     Path program() {
