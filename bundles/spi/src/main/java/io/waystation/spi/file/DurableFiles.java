@@ -90,6 +90,23 @@ public final class DurableFiles {
         }
     }
 
+    /**
+     * Moves a file within its directory, but never replaces the target. The content must already be
+     * durable. A crash may leave both names.
+     *
+     * @throws java.nio.file.FileAlreadyExistsException if the target exists. On a file system
+     *     without hard links, this check is not atomic
+     */
+    public static void moveIfAbsent(Path source, Path target) throws IOException {
+        try {
+            Files.createLink(target, source);
+        } catch (IOException existsOrUnsupported) {
+            Files.move(source, target);
+        }
+        fsync(parent(target));
+        delete(source);
+    }
+
     /** Deletes a file if it exists. */
     public static void delete(Path path) throws IOException {
         if (Files.deleteIfExists(path)) {

@@ -239,23 +239,12 @@ public final class KeyRing {
             if (hasPrevious) {
                 DurableFiles.move(file, previous);
             }
-            publish(next, file);
+            DurableFiles.moveIfAbsent(next, file);
         } finally {
             Files.deleteIfExists(next);
         }
-        DurableFiles.fsync(file.toAbsolutePath().resolveSibling(""));
         if (hasPrevious && isRedundant(previous)) {
             DurableFiles.delete(previous);
-        }
-    }
-
-    /** Unlike a rename, this fails if another file has arrived at the target meanwhile. */
-    private static void publish(Path source, Path target) throws IOException {
-        try {
-            Files.createLink(target, source);
-        } catch (IOException existsOrUnsupported) {
-            // For file systems without hard links. Its check of the target is not atomic.
-            Files.move(source, target);
         }
     }
 
