@@ -176,13 +176,15 @@ final class ReplicaMastership implements Mastership {
                         expected.term(),
                         expected.version(),
                         inSync);
+        PendingCommand next = new PendingCommand(command, expected.version(), Long.MAX_VALUE);
         node.executor()
                 .execute(
                         () -> {
-                            if (latest != null && latest.version() == expected.version()) {
-                                submit(
-                                        new PendingCommand(
-                                                command, expected.version(), Long.MAX_VALUE));
+                            // Heartbeats already resend the pending command.
+                            if (latest != null
+                                    && latest.version() == expected.version()
+                                    && !next.equals(pending)) {
+                                submit(next);
                             }
                         });
     }
