@@ -1,6 +1,6 @@
 /** Crash-safe file replacement, shared by all bundles and plugins. */
 @Export
-@Version("0.1.0")
+@Version("0.2.0")
 @NullMarked
 package io.waystation.spi.file;
 
