@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -216,6 +217,10 @@ public final class KeyRing {
         try {
             replace(file, text.toString());
             problem = "";
+        } catch (FileAlreadyExistsException e) {
+            problem =
+                    "The key file %s was replaced while the node wrote it; the node will merge both"
+                            .formatted(file);
         } catch (IOException e) {
             problem =
                     "Cannot write the key file %s (%s): check its directory's owner and free space"
