@@ -13,7 +13,7 @@ import java.util.List;
  */
 @Command(
         name = "limits",
-        subcommands = {FreshRun.class, IdleRun.class},
+        subcommands = {FreshRun.class, IdleRun.class, CountsRun.class},
         mixinStandardHelpOptions = true,
         description =
                 "Measures a node with its shipped flags: start time and resource use when idle,"
