@@ -42,6 +42,9 @@ final class LateReplicas {
 
     private static final long YIELD_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
 
+    /** How long a replica that has reconnected gets to respond to the {@link Invite}. */
+    private static final long INVITE_TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(500);
+
     private final ReplicaContext context;
     private final LocalLog log;
     private final InSyncSet inSync;
@@ -59,6 +62,9 @@ final class LateReplicas {
      * out.
      */
     private final Set<NodeId> missing = new TreeSet<>();
+
+    /** The replicas that have been connected since they were invited. */
+    private final Set<NodeId> invited = new TreeSet<>();
 
     private final Map<NodeId, Offered> offers = new HashMap<>();
     private @Nullable Successor successor;
@@ -93,13 +99,25 @@ final class LateReplicas {
                         && log.lastIndex() > 0
                         && term.hasSameGeneration(log.bounds().lastTerm());
         for (NodeId node : inSync.confirmed().members().keySet()) {
-            if (!node.equals(context.node())
-                    && send(node, new Invite(term, 0))
-                    && mayBeStale
-                    && !inSync.contains(node)) {
-                uncompared.add(node);
+            if (!node.equals(context.node()) && send(node, new Invite(term, 0))) {
+                invited.add(node);
+                if (mayBeStale && !inSync.contains(node)) {
+                    uncompared.add(node);
+                }
             }
         }
+    }
+
+    /**
+     * Returns whether a replica may still respond to the invitation. Slaves send each other
+     * nothing, so a new master cannot know otherwise that one which disconnected long ago is back.
+     */
+    boolean isExpected(NodeId node) {
+        return invited.contains(node) && nowNs() - electedNs < INVITE_TIMEOUT_NS;
+    }
+
+    void onDisconnected(NodeId node) {
+        invited.remove(node);
     }
 
     /**

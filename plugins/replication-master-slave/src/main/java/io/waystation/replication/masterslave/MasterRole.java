@@ -218,6 +218,7 @@ final class MasterRole implements Role {
     @Override
     public void disconnected(NodeId peer) {
         follower(peer).disconnect();
+        late.onDisconnected(peer);
         updateInSyncSet();
     }
 
@@ -333,7 +334,8 @@ final class MasterRole implements Role {
      * If it became the only in-sync replica, no other replica could be elected.
      */
     private boolean shouldRemove(Follower follower) {
-        boolean isOutOfSync = follower.isDisconnected() || follower.durableIndex() < lag.dueIndex();
+        boolean isGone = follower.isDisconnected() && !late.isExpected(follower.node());
+        boolean isOutOfSync = isGone || follower.durableIndex() < lag.dueIndex();
         return isOutOfSync && (!isActive || holdsLease());
     }
 

@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -59,6 +60,7 @@ final class ReplicaFixture implements Mastership, ReplicaListener {
     final List<String> events = new ArrayList<>();
 
     final List<Message> sent = new ArrayList<>();
+    final Set<NodeId> unreachable = new HashSet<>();
     final MessageLog log;
     final Replica replica;
     boolean hasRoomInQuarantine = true;
@@ -166,6 +168,9 @@ final class ReplicaFixture implements Mastership, ReplicaListener {
     }
 
     private boolean send(NodeId to, ByteBuffer message) {
+        if (unreachable.contains(to)) {
+            return false;
+        }
         sent.add(Message.decode(message));
         return true;
     }
