@@ -42,7 +42,8 @@ final class ReplicationComparison implements Callable<Integer> {
             double p999Ms,
             double masterCpu,
             double cpu,
-            long failed) {}
+            long failed,
+            double stealPercent) {}
 
     @Option(
             names = "--rounds",
@@ -137,6 +138,7 @@ final class ReplicationComparison implements Callable<Integer> {
 
     private Result run(ReplicationSetup setup, Mode mode, SendLoad load, List<ProcessCost> costs) {
         double[] before = costs.stream().mapToDouble(ProcessCost::cpuSeconds).toArray();
+        StealTime stealBefore = StealTime.now();
         SendLoad.Outcome outcome = load.run(mode, Duration.ofSeconds(seconds));
         double maxCpu = 0;
         double totalCpu = 0;
@@ -153,7 +155,8 @@ final class ReplicationComparison implements Callable<Integer> {
                 outcome.latencyMs(99.9),
                 maxCpu / million,
                 totalCpu / million,
-                outcome.failed());
+                outcome.failed(),
+                StealTime.now().percentSince(stealBefore));
     }
 
     private void print(String strategy, ReplicationSetup theirs, ReplicationSetup ours) {
