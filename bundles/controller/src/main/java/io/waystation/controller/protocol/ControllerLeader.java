@@ -6,7 +6,6 @@ import io.waystation.controller.ChangeVoters;
 import io.waystation.controller.ControllerCommand;
 import io.waystation.controller.ControllerState;
 import io.waystation.controller.GroupCommand;
-import io.waystation.controller.GroupCommand.AlterInSync;
 import io.waystation.controller.GroupCommand.Configure;
 import io.waystation.controller.GroupCommand.HandOver;
 import io.waystation.controller.GroupCommand.Register;
@@ -236,26 +235,12 @@ final class ControllerLeader {
             case ReplaceConfiguration replace -> proposeIfValid(replace);
             case ChangeKeyValues change -> proposeIfValid(change);
             case ChangeTopology change -> proposeIfValid(change);
-            case AlterInSync change -> {
-                if (!isOutdated(change)) {
-                    propose(change);
-                }
-            }
             case GroupCommand groupCommand -> propose(groupCommand);
             case ChangeVoters change -> {
                 // Ignore the request, because only the leader can determine when a voter change is
                 // safe.
             }
         }
-    }
-
-    /**
-     * Returns whether the group has changed since the request. A busy leader receives many such
-     * retries, and each would cost every voter an fsync and a transaction.
-     */
-    private boolean isOutdated(AlterInSync change) {
-        GroupRecord group = state.group(change.group());
-        return group != null && change.expectedVersion() < group.version();
     }
 
     /**

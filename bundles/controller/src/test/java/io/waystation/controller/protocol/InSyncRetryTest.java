@@ -51,17 +51,6 @@ final class InSyncRetryTest {
     }
 
     @Test
-    void leaderDoesNotProposeAnOutdatedChange() {
-        int before = voter.proposalCount();
-
-        voter.receive(A, request(Set.of(A, B)));
-        voter.receive(A, request(Set.of(A)));
-
-        assertEquals(Set.of(A, B), voter.state().group(GROUP).inSync());
-        assertEquals(before + 1, voter.proposalCount());
-    }
-
-    @Test
     void nodeSendsARepeatedChangeOnceAndAnotherChangeAtOnce() {
         var environment = new ThreadEnvironment((_, _) -> {});
         try (var node = new NodeMastership(A, List.of(A), LeaseTimes.DEFAULT, environment, ports)) {

@@ -25,7 +25,6 @@ final class SingleVoter implements VoterPorts, Membership {
     private final Voter voter;
     private final List<Sent> sent = new ArrayList<>();
     private ControllerState state = ControllerState.EMPTY;
-    private int proposalCount;
 
     record Sent(NodeId to, Message message) {}
 
@@ -47,10 +46,6 @@ final class SingleVoter implements VoterPorts, Membership {
 
     List<NodeId> membersOf(GroupName group) {
         return Objects.requireNonNull(state.group(group)).members();
-    }
-
-    int proposalCount() {
-        return proposalCount;
     }
 
     ControllerState state() {
@@ -78,7 +73,6 @@ final class SingleVoter implements VoterPorts, Membership {
 
     @Override
     public void propose(ControllerCommand command) {
-        proposalCount++;
         state = state.apply(command).state();
         voter.applied(state);
     }
