@@ -172,6 +172,8 @@ final class OwnClientTest extends ClientTest {
                         .pushConsumer(
                                 PushOptions.of(group, topic),
                                 message -> others.add(message.body()));
+        // It takes the queues one by one, so it also has half of them on the way to all.
+        await().until(() -> other.assigned().size() == QUEUES);
         Consumer consumer = own.consumer(options(), message -> mine.add(message.text()));
         await().until(
                         () ->
