@@ -30,6 +30,7 @@ record ProcessCounts(long waits, long systemCalls, long fsyncs, long allocatedBy
     private static final String SLEEPING = "prev_state & 3";
 
     /** Connects to the management agent of a JVM, and starts that agent if necessary. */
+    @SuppressWarnings("BanJNDI") // The address comes from a JVM that the benchmark has started.
     static JMXConnector connect(long pid) throws IOException, AttachNotSupportedException {
         VirtualMachine jvm = VirtualMachine.attach(Long.toString(pid));
         try {
