@@ -9,6 +9,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -37,5 +38,19 @@ final class DurableFilesTest {
         DurableFiles.replace(file, "secret", PosixFilePermissions.asFileAttribute(ownerOnly));
         assertEquals("secret", Files.readString(file));
         assertEquals(ownerOnly, Files.getPosixFilePermissions(file));
+    }
+
+    @Test
+    void moveIfAbsentNeverReplacesTheTarget(@TempDir Path directory) throws IOException {
+        Path source = Files.writeString(directory.resolve("source"), "first");
+        Path target = directory.resolve("target");
+        DurableFiles.moveIfAbsent(source, target);
+        assertFalse(Files.exists(source));
+
+        Files.writeString(source, "second");
+        assertThrows(
+                FileAlreadyExistsException.class, () -> DurableFiles.moveIfAbsent(source, target));
+        assertEquals("first", Files.readString(target));
+        assertEquals("second", Files.readString(source));
     }
 }
