@@ -15,9 +15,9 @@ public final class MessageLimits {
     public static final int BODY_BYTES_MAX = 10 << 20;
 
     /**
-     * The maximum stored size of one send request. It is below the 17 MiB limit on messages between
-     * nodes, because a replication message must hold the request's record plus headers and other,
-     * smaller records.
+     * The maximum stored size of one send request, without the {@code MSG_REGION} properties, which
+     * add up to 400 KiB. It is below the 17 MiB limit on messages between nodes, because a
+     * replication message must hold the request's record plus headers and other, smaller records.
      */
     public static final int STORED_BYTES_MAX = 16 << 20;
 

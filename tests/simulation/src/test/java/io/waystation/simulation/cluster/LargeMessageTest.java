@@ -12,6 +12,8 @@ import io.waystation.wire.message.BatchBody;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -44,11 +46,13 @@ final class LargeMessageTest {
         survives("raft", "sync");
     }
 
-    @Test
-    @Tag("full")
-    @Tag("simulation")
-    void replicatesTheLargestBatchOfTheFirstRelease() throws Exception {
-        try (ThreeBrokers brokers = new ThreeBrokers(directory, SyncStrategy::new);
+    @ParameterizedTest
+    @ValueSource(strings = {"sync", "raft"})
+    void replicatesTheLargestBatchOfTheFirstRelease(String strategy) throws Exception {
+        try (ThreeBrokers brokers =
+                        strategy.equals("raft")
+                                ? new ThreeBrokers(directory, ReplicatedBrokersTest::raft)
+                                : new ThreeBrokers(directory, SyncStrategy::new);
                 RawClient client =
                         new RawClient(brokers.broker(brokers.awaitSettled()).endpoint())) {
             String topic = "T".repeat(127);

@@ -54,14 +54,21 @@ public final class MessageEncoder {
     }
 
     /** Returns the maximum length of the entry for a message, including the entry header. */
-    int lengthMax(MessageDraft draft, byte[] topic) {
+    private int lengthMax(MessageDraft draft, byte[] topic) {
+        return countedLength(draft, topic) + REGION.length;
+    }
+
+    /**
+     * Returns the bytes that a message counts toward the size limit of a request. The region does
+     * not count, so that a batch which earlier releases accepted is still accepted.
+     */
+    int countedLength(MessageDraft draft, byte[] topic) {
         return FIXED_LENGTH_MAX
                 + MessageEntry.prefixLength(draft.keyCount())
                 + topic.length
                 + draft.body().remaining()
                 + draft.properties().remaining()
-                + cluster.length
-                + REGION.length;
+                + cluster.length;
     }
 
     /** Appends a message entry. The draft's queue, offset and position must already be set. */
@@ -138,8 +145,7 @@ public final class MessageEncoder {
         out.putShort((short) 0);
         ByteBuffer properties = PropertyLimit.fit(draft.properties());
         // A copy of a stored message has the cluster and the region already. The region comes
-        // first,
-        // so that a producer's own value takes precedence.
+        // first, so that a producer's own value takes precedence.
         if (!draft.hasCluster()
                 && properties.remaining() + cluster.length + RETRY_ROOM_BYTES
                         < PropertyLimit.BYTES_MAX

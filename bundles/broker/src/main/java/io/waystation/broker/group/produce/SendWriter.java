@@ -260,7 +260,7 @@ public final class SendWriter implements GroupFeature {
     private int length(List<MessageDraft> messages, WritableTopic topic) {
         long length = 0;
         for (int i = 0; i < messages.size(); i++) {
-            length += encoder.lengthMax(messages.get(i), topic.nameBytes());
+            length += encoder.countedLength(messages.get(i), topic.nameBytes());
         }
         return (int) Math.min(length, Integer.MAX_VALUE);
     }
