@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.waystation.replication.masterslave.SyncStrategy;
 import io.waystation.spi.log.MessageEntry;
 import io.waystation.spi.log.MessageLimits;
+import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.ResponseCode;
 import io.waystation.wire.message.BatchBody;
 
@@ -61,6 +62,10 @@ final class LargeMessageTest {
             assertEquals(ResponseCode.SUCCESS, client.send(topic, batch(77), "", true).code());
             brokers.awaitEqual();
             assertEquals(1, client.pull(topic, BATCH_MESSAGES - 1).size());
+            RemotingCommand last = client.call(RawClient.pullRequest(topic, BATCH_MESSAGES - 1));
+            String stored = new String(last.bodyBytes(), StandardCharsets.ISO_8859_1);
+            last.release();
+            assertTrue(stored.contains("MSG_REGION"), "the regions must enlarge the record");
         }
     }
 
