@@ -34,10 +34,10 @@ final class OtherBackupsDialog {
         grid.text("otherBackups.series", StoredSeries::name);
         grid.number("otherBackups.count", series -> (long) series.backups());
         grid.text("clusterBackups.newest", StoredSeries::newest);
-        grid.addComponentColumn(this::deleteButton);
+        grid.addComponentColumn(this::deleteButton).setFrozenToEnd(true);
         ConsoleView.autoSizeColumns(grid);
         new Form(view, view.getTranslation("button.other-backups"))
-                .wide()
+                .extraWide()
                 .with(new Paragraph(view.getTranslation("otherBackups.help")), grid)
                 .show("button.close");
     }
