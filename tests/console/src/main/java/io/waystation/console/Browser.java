@@ -384,6 +384,8 @@ final class Browser implements AutoCloseable {
                     if (!element.isDisplayed() || !element.isEnabled()) {
                         return null;
                     }
+                    // The driver does not always scroll to an element behind a dialog's footer.
+                    script("arguments[0].scrollIntoView({block: 'nearest'})", element);
                     element.click();
                     return true;
                 });
