@@ -48,8 +48,8 @@ public record Finding(
                 "The cluster has one node. Three nodes are needed to survive the loss of one."),
         NODE_STOPS_CONTROLLER(
                 Severity.ERROR,
-                "The controller loses its quorum with any of these nodes: {1}. It needs three"
-                        + " running voters."),
+                "The controller loses its quorum without any one of these nodes: {1}. It needs"
+                        + " three running voters."),
         NODE_STOPS_ROUTING(Severity.ERROR, "The only running name server is on node {1}."),
         NODE_STOPS_WRITES(
                 Severity.ERROR,
@@ -60,8 +60,8 @@ public record Finding(
                         + " replicas, and sync with minInSync=2 or raft."),
         ZONE_STOPS_CONTROLLER(
                 Severity.ERROR,
-                "The controller loses its quorum with any of these zones: {1}. It needs voters in"
-                        + " three zones; the third can be a witness."),
+                "The controller loses its quorum without any one of these zones: {1}. It needs"
+                        + " voters in three zones; the third can be a witness."),
         ZONE_STOPS_ROUTING(Severity.ERROR, "All running name servers are in zone {1}."),
         ZONE_STOPS_WRITES(
                 Severity.ERROR,
@@ -69,8 +69,8 @@ public record Finding(
                         + " more replicas elsewhere; raft needs three zones."),
         ZONE_LOSES_MESSAGES(
                 Severity.ERROR,
-                "Group {0} can lose acknowledged messages with any of these zones: {1}. It needs"
-                        + " sync or raft with minZones=2, and in-sync replicas in two zones."),
+                "Group {0} can lose acknowledged messages if one of these zones fails: {1}. It"
+                    + " needs sync or raft with minZones=2, and in-sync replicas in two zones."),
         ZONE_PAUSES_WRITES(
                 Severity.INFO,
                 "As configured, group {0} is read-only while any of these zones is down: {1}."),

@@ -47,7 +47,7 @@ final class RepairAndUpgradeTest {
             cluster.add(ThreeNodes.LIMIT);
             cluster.add(ThreeNodes.LIMIT);
             expect(0, "", "send", "T", "before");
-            await(1, "loses its quorum with any of these nodes: n1", "cluster", "check");
+            await(1, "loses its quorum without any one of these nodes: n1", "cluster", "check");
             await(1, "--allow-downtime", "cluster", "upgrade", "--all", "--dry-run");
             expect(1, "--allow-downtime", "cluster", "upgrade", "--all");
             expect(1, "refuse or degrade", "cluster", "repair", "--below-min-zones=yes");
