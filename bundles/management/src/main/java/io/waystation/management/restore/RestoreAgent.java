@@ -53,6 +53,7 @@ public final class RestoreAgent implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(RestoreAgent.class);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
     /** What a call refers to: a directory, or the id of a restore. */
     record Subject(String name) {}
@@ -358,6 +359,9 @@ public final class RestoreAgent implements AutoCloseable {
     public void close() {
         // No interrupt, because it would close the files of the key-values and the audit log.
         executor.shutdown();
+        if (!executor.awaitTermination(CLOSE_TIMEOUT)) {
+            LOG.warn("A step of the restore is still running at shutdown");
+        }
         staging.close();
     }
 }

@@ -16,6 +16,7 @@ public final class PeriodicRefresh implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PeriodicRefresh.class);
 
     private static final Duration INTERVAL = Duration.ofSeconds(3);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
     private final String name;
     private final Runnable refresh;
@@ -52,8 +53,14 @@ public final class PeriodicRefresh implements AutoCloseable {
         }
     }
 
+    /**
+     * Interrupts a running refresh and waits up to five seconds for its end, so that it does not
+     * write to files that the owner's successor already uses.
+     */
     @Override
     public void close() {
-        executor.abort(Duration.ZERO);
+        if (!executor.abort(CLOSE_TIMEOUT)) {
+            LOG.warn("The refresh of {} is still running at shutdown", name);
+        }
     }
 }

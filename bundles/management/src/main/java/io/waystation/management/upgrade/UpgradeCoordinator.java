@@ -58,6 +58,7 @@ public final class UpgradeCoordinator implements AutoCloseable {
                     .readOnly();
 
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
     private final NodeCalls calls;
     private final RestartCoordinator restarts;
@@ -320,8 +321,16 @@ public final class UpgradeCoordinator implements AutoCloseable {
     public void close() {
         isClosed = true;
         Thread running = worker;
-        if (running != null) {
-            running.interrupt();
+        if (running == null) {
+            return;
+        }
+        running.interrupt();
+        try {
+            if (!running.join(CLOSE_TIMEOUT)) {
+                LOG.warn("A step of the rolling restart is still running at shutdown");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
     }
 }

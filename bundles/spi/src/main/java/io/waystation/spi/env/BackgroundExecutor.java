@@ -125,6 +125,15 @@ public final class BackgroundExecutor implements SerialExecutor {
                 running.interrupt();
             }
         }
+        return awaitTermination(timeout);
+    }
+
+    /**
+     * Waits until the executor is closed and its last task has ended.
+     *
+     * @return false if the timeout has expired or the caller was interrupted first
+     */
+    public boolean awaitTermination(Duration timeout) {
         try {
             return terminated.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
