@@ -191,7 +191,7 @@ public abstract class ClusterCommand implements Callable<Integer> {
     }
 
     public final void warn(String warning) {
-        PrintWriter err = spec().commandLine().getErr();
+        PrintWriter err = err();
         err.println("waystation: warning: " + ControlCharacters.escape(warning));
         err.flush();
     }
@@ -242,6 +242,16 @@ public abstract class ClusterCommand implements Callable<Integer> {
     public final void print(Table table) {
         out().print(json ? table.json() : table.text());
         out().flush();
+    }
+
+    /** Returns the writer for notes and warnings. */
+    public final PrintWriter err() {
+        return spec().commandLine().getErr();
+    }
+
+    /** Returns whether the user gave an option, as opposed to relying on its default. */
+    protected final boolean isGiven(String option) {
+        return spec().commandLine().getParseResult().hasMatchedOption(option);
     }
 
     private CommandSpec spec() {

@@ -88,6 +88,18 @@ final class CommandLineTest extends ClientTest {
     }
 
     @Test
+    void receiveReportsThatItStoppedAtTheDefaultCount() throws Exception {
+        assertEquals(0, run("topic", "create", topic).code());
+        assertEquals(0, runProcess("m\n".repeat(11), "send", topic).code());
+
+        Outcome limited = run("receive", topic, "--json");
+        assertEquals(10, limited.out().lines().count());
+        assertTrue(limited.err().contains("Stopped after 10 messages"), limited::err);
+        assertEquals("", run("receive", topic, "--json", "--count=10").err());
+        assertEquals("", run("receive", topic, "--json", "--tags=none").err());
+    }
+
+    @Test
     @Tag("full")
     @Tag("node")
     void pipesKeepBytesThatAreNotUtf8() throws Exception {

@@ -110,6 +110,10 @@ public final class ReceiveCommand extends ClusterCommand {
         } else {
             consume(client, group);
         }
+        if (printed == count && !isGiven("--count")) {
+            err().printf("NOTE Stopped after %d messages; use --count to receive more%n", count);
+            err().flush();
+        }
     }
 
     private void browse(Puller puller) {
