@@ -144,7 +144,7 @@ final class BackupsConsoleTest {
         browser.click("#other-backups");
         browser.seeText("#other-series", newest);
         browser.picture("other-backups");
-        browser.click("#delete-series");
+        browser.rowAction("#other-series", newest, "delete-series");
         browser.click("#confirm");
         browser.seeNotification("backups are deleted");
         browser.seeText("#other-series", "no other backups");

@@ -1,6 +1,5 @@
 package io.waystation.webapp.ui.data;
 
-import com.vaadin.flow.component.button.Button;
 import com.vaadin.flow.component.html.Paragraph;
 
 import io.waystation.management.backup.cluster.ClusterBackups;
@@ -8,6 +7,7 @@ import io.waystation.management.backup.repository.StoredSeries;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.DataGrid;
 import io.waystation.webapp.ui.Form;
+import io.waystation.webapp.ui.RowActions;
 import io.waystation.webapp.ui.Rows;
 
 /** Lists and deletes the backups in the schedule's target that this cluster never prunes. */
@@ -34,29 +34,27 @@ final class OtherBackupsDialog {
         grid.text("otherBackups.series", StoredSeries::name);
         grid.number("otherBackups.count", series -> (long) series.backups());
         grid.text("clusterBackups.newest", StoredSeries::newest);
-        grid.addComponentColumn(this::deleteButton).setFrozenToEnd(true);
         ConsoleView.autoSizeColumns(grid);
+        new RowActions<StoredSeries>(view)
+                .add(ClusterBackups.DELETE_BACKUPS, "delete-series", this::confirmDeletion)
+                .appendTo(grid, rows);
         new Form(view, view.getTranslation("button.other-backups"))
                 .extraWide()
                 .with(new Paragraph(view.getTranslation("otherBackups.help")), grid)
                 .show("button.close");
     }
 
-    private Button deleteButton(StoredSeries series) {
-        return view.button(
-                "delete-series",
+    private void confirmDeletion(StoredSeries series) {
+        view.confirm(
+                view.getTranslation("otherBackups.delete", series.name()),
+                view.getTranslation("otherBackups.delete.consequence"),
                 () ->
-                        view.confirm(
-                                view.getTranslation("otherBackups.delete", series.name()),
-                                view.getTranslation("otherBackups.delete.consequence"),
-                                () ->
-                                        view.inBackground(
-                                                () -> backups.deleteSeries(series.name()),
-                                                () -> {
-                                                    view.showInfo(
-                                                            view.getTranslation(
-                                                                    "otherBackups.deleted"));
-                                                    rows.show(backups.otherSeries());
-                                                })));
+                        view.inBackground(
+                                () -> backups.deleteSeries(series.name()), this::showDeleted));
+    }
+
+    private void showDeleted() {
+        view.showInfo(view.getTranslation("otherBackups.deleted"));
+        rows.show(backups.otherSeries());
     }
 }
