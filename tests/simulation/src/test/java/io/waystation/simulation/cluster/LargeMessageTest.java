@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.replication.masterslave.SyncStrategy;
+import io.waystation.simulation.restore.TestCluster;
+import io.waystation.simulation.restore.TestCluster.Shape;
 import io.waystation.spi.log.MessageEntry;
 import io.waystation.spi.log.MessageLimits;
 import io.waystation.wire.RemotingCommand;
@@ -21,6 +23,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.Map;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -67,6 +70,29 @@ final class LargeMessageTest {
             last.release();
             assertTrue(stored.contains("MSG_REGION"), "the regions must enlarge the record");
         }
+    }
+
+    /** Unlike the in-memory network, the TCP transport limits the size of a message. */
+    @ParameterizedTest
+    @ValueSource(strings = {"sync", "raft"})
+    @Tag("full")
+    @Tag("simulation")
+    void theLargestBatchFitsTheTransport(String strategy) throws Exception {
+        Map<String, String> settings = Map.of("broker.strategy", strategy);
+        try (TestCluster cluster = new TestCluster(directory, Shape.LISTED, 3, settings)) {
+            cluster.await("all replicas in sync", () -> inSync(cluster) == 3);
+            try (RawClient client = new RawClient(cluster.master(), 60_000)) {
+                String topic = "T".repeat(127);
+
+                // Both strategies acknowledge only what another node has stored.
+                assertEquals(ResponseCode.SUCCESS, client.send(topic, batch(77), "", true).code());
+                assertEquals(1, client.pull(topic, BATCH_MESSAGES - 1).size());
+            }
+        }
+    }
+
+    private static int inSync(TestCluster cluster) {
+        return cluster.admin().get("/broker-groups/g1").path("inSync").size();
     }
 
     /**

@@ -223,7 +223,7 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /** Returns the address of the master of g1, or an empty string. */
-    private String master() {
+    public String master() {
         for (JsonNode replica : nodes.getFirst().api().get("/broker-groups/g1").path("replicas")) {
             if (replica.path("state").asText().equals("MASTER")) {
                 return replica.path("address").asText();
