@@ -13,7 +13,8 @@ final class SplitBrainMonitor {
     private static final long ALARM_MS = 15_000;
 
     private final LinkContext context;
-    private long agreedNs = System.nanoTime();
+    private boolean isInConflict;
+    private long conflictStartNs;
 
     SplitBrainMonitor(LinkContext context) {
         this.context = context;
@@ -25,9 +26,15 @@ final class SplitBrainMonitor {
         SiteStatus peer =
                 context.peer().filter(ReplicaView::isRecent).map(ReplicaView::status).orElse(null);
         if (!own.isMaster() || peer == null || !conflict(own, peer)) {
-            agreedNs = nowNs;
+            isInConflict = false;
             context.group().alarms().clear(KIND, options.peerSite());
-        } else if (!isSameLog(own, peer) || nowNs - agreedNs > options.limits().leaseNs()) {
+            return;
+        }
+        if (!isInConflict) {
+            isInConflict = true;
+            conflictStartNs = nowNs;
+        }
+        if (!isSameLog(own, peer) || nowNs - conflictStartNs > options.limits().leaseNs()) {
             // If both sites have the same log id, the alarm is delayed by one lease period, so that
             // the former primary can detect the failover first.
             String message =
@@ -42,13 +49,20 @@ final class SplitBrainMonitor {
     }
 
     /**
-     * Returns whether the two sites are in a split-brain state. A fenced former primary counts only
-     * if the sites have different log ids. With the same log id, it recovers automatically.
+     * Returns whether the two sites are in a split-brain state. A former primary that refuses
+     * writes counts only if the sites have different log ids. With the same log id, it recovers
+     * automatically.
      */
     private static boolean conflict(SiteStatus own, SiteStatus peer) {
         return isSameLog(own, peer)
-                ? isWriter(own) && isWriter(peer)
+                ? competes(own, peer) && competes(peer, own)
                 : hasWritten(own) && hasWritten(peer);
+    }
+
+    /** A former primary keeps its role until it reaches its successor, even without a lease. */
+    private static boolean competes(SiteStatus site, SiteStatus other) {
+        boolean isSuperseded = site.epoch().number() < other.epoch().number();
+        return isWriter(site) && (!isSuperseded || site.obstacle().isEmpty());
     }
 
     private static boolean isSameLog(SiteStatus own, SiteStatus peer) {

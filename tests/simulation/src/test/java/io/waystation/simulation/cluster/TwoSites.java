@@ -166,6 +166,16 @@ final class TwoSites implements AutoCloseable {
         relays.values().forEach(TcpRelay::release);
     }
 
+    /** Restores only the outgoing connections from a site to the other site or to the witness. */
+    void healConnections(String from, String to) {
+        relays.forEach(
+                (route, relay) -> {
+                    if (route.startsWith(from + ">" + to)) {
+                        relay.release();
+                    }
+                });
+    }
+
     /** Returns how many bytes the relays have carried between the sites, in both directions. */
     long relayedBytes() {
         return relays.values().stream().mapToLong(TcpRelay::relayedBytes).sum();
