@@ -126,6 +126,7 @@ final class Failover {
                                     context.options().site(),
                                     own.isMaster() ? own.obstacle() : "its master has changed"));
         }
+        Workers.await(context.group().authority().awaitWritable());
         return own.epoch();
     }
 

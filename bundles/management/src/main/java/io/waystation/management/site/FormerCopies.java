@@ -6,6 +6,7 @@ import io.waystation.management.rpc.NodeCall;
 import io.waystation.management.rpc.NodeCalls;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.site.LogPoint;
+import io.waystation.spi.site.SiteAuthority;
 import io.waystation.spi.site.SiteGroup;
 import io.waystation.spi.site.SiteGroups;
 import io.waystation.spi.site.SiteRole;
@@ -123,8 +124,11 @@ public final class FormerCopies {
 
     private static void detach(SiteGroup replica) {
         try {
+            SiteAuthority authority = LocalSite.translate(replica::authority);
             LogPoint unused =
-                    LocalSite.translate(() -> replica.authority().detach())
+                    authority
+                            .detach()
+                            .thenCompose(_ -> authority.awaitWritable())
                             .get(COMMIT_S_MAX, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException | InterruptedException e) {
             if (e instanceof InterruptedException) {

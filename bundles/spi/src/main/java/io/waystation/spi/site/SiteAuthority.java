@@ -171,6 +171,18 @@ public interface SiteAuthority {
     }
 
     /**
+     * Waits until the replication strategy accepts writes. After the gap of a promotion, it refuses
+     * them until the controller has reserved new log positions. This does not check the site's role
+     * or lease; see {@link SiteStatus#obstacle}.
+     *
+     * @return the end of the committed log; fails with {@code RETRY} and the strategy's reason
+     *     after five seconds
+     */
+    default CompletableFuture<LogPoint> awaitWritable() {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException("awaitWritable"));
+    }
+
+    /**
      * Durably marks this site's log as {@link SiteRole#STALE}, so that it waits to be replaced with
      * a snapshot. If this site is a primary, it must be paused.
      *

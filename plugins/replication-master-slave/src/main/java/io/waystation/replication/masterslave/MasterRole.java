@@ -123,9 +123,26 @@ final class MasterRole implements Role {
      * Checks that this master can accept a write in the given term.
      *
      * @throws WaystationException ({@code RETRY}) if it cannot currently provide its
-     *     acknowledgement guarantee
+     *     acknowledgement guarantee, or if its log has reached the reserved position limit
      */
     void checkWritable(Term inTerm) {
+        checkGuarantee(inTerm);
+        if (!isReserved(log.bounds().endPosition())) {
+            throw notReserved();
+        }
+    }
+
+    private boolean isReserved(long position) {
+        return position < inSync.confirmed().reach().limit();
+    }
+
+    private static WaystationException notReserved() {
+        return new WaystationException(
+                Category.RETRY,
+                "the master is waiting for the controller to reserve log positions");
+    }
+
+    private void checkGuarantee(Term inTerm) {
         if (!isActive || !inTerm.equals(term) || late.isYielding()) {
             throw new WaystationException(Category.RETRY, "Not master in term " + inTerm);
         }
@@ -138,15 +155,11 @@ final class MasterRole implements Role {
 
     /** Appends and replicates a record, or throws as {@link #checkWritable} does. */
     void propose(Term inTerm, BatchRecord record) {
-        checkWritable(inTerm);
-        // The master may write only up to the position limit that the controller has reserved for
-        // it. An offset gap record is exempt, because it contains no message. The controller raises
-        // the limit after such a record.
-        if (record.endPosition() >= inSync.confirmed().reach().limit()
-                && !record.contains(EntryKind.HOLE)) {
-            // Report this as a lost lease. The controller raises the position limit well in
-            // advance, so normally only a deposed master reaches it.
-            throw new WaystationException(Category.RETRY, noLeaseMessage());
+        checkGuarantee(inTerm);
+        // An offset gap record may pass the position limit, because it contains no message. The
+        // controller raises the limit after such a record.
+        if (!isReserved(record.endPosition()) && !record.contains(EntryKind.HOLE)) {
+            throw notReserved();
         }
         long index = log.lastIndex() + 1;
         List<LogFrame> frames =

@@ -81,6 +81,7 @@ final class SingleVoterController implements AutoCloseable {
     private final Map<NodeId, SelfElectedReplica> selfElected = new ConcurrentHashMap<>();
     private final Set<NodeId> strategyChangeRequesters = ConcurrentHashMap.newKeySet();
     private volatile boolean isHoldingChanges;
+    private volatile long limitDelayMs;
     private volatile @Nullable NodeId successor;
     private List<NodeId> desiredMembers;
     private GroupCommand.@Nullable HandOver handOver;
@@ -316,7 +317,16 @@ final class SingleVoterController implements AutoCloseable {
             grantLease(group.group(), leaseNow);
         }
         Optional.ofNullable(PositionLimits.extensionDue(group(), reachableLogEnds(now)))
-                .ifPresent(this::apply);
+                .ifPresent(this::extendLimit);
+    }
+
+    private void extendLimit(ControllerCommand extension) {
+        var unused = thread.schedule(() -> apply(extension), limitDelayMs, TimeUnit.MILLISECONDS);
+    }
+
+    /** Makes the controller slow to raise the master's position limit. */
+    void delayPositionLimit(long delayMs) {
+        limitDelayMs = delayMs;
     }
 
     private ElectionPlanner.Step next(

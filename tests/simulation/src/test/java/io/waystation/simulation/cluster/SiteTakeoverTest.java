@@ -10,6 +10,7 @@ import io.waystation.spi.WaystationException;
 import io.waystation.spi.site.DisasterRecovery;
 import io.waystation.spi.site.SiteGroup;
 import io.waystation.spi.site.SiteRole;
+import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.ResponseCode;
 
 import org.junit.jupiter.api.Tag;
@@ -56,6 +57,26 @@ class SiteTakeoverTest {
             assertTrue(sites.a.link().failover(GROUP, "a").changed());
 
             assertReplacesB(sites, expected, onlyAtB);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"sync", "async"})
+    @Tag("full")
+    @Tag("dr")
+    void theFirstSendAfterAFailoverSucceedsDespiteASlowController(String strategy)
+            throws Exception {
+        try (TwoSites sites = new TwoSites(directory, "single", strategy)) {
+            sites.start();
+            sites.a.send("mirrored", 1);
+            sites.awaitMirrored();
+            sites.a.stop();
+            sites.b.controller.delayPositionLimit(1_000);
+
+            assertTrue(sites.b.link().failover(GROUP, "b").changed());
+
+            RemotingCommand response = sites.b.trySend("promoted");
+            assertEquals(ResponseCode.SUCCESS, response.code(), response.remark());
         }
     }
 
@@ -146,7 +167,8 @@ class SiteTakeoverTest {
     private static void assertReplacesB(
             TwoSites sites, Map<Long, String> expected, Map<Long, String> onlyAtB)
             throws Exception {
-        assertEquals(ResponseCode.SUCCESS, sites.a.trySend("promoted").code());
+        RemotingCommand response = sites.a.trySend("promoted");
+        assertEquals(ResponseCode.SUCCESS, response.code(), response.remark());
         Map<Long, String> read = sites.a.read();
         long offset = Collections.max(read.keySet());
         expected.put(offset, "promoted");

@@ -105,18 +105,22 @@ final class MasterLog implements MasterReplica {
         return state.isSynchronous() || state.point().position() < requiredEnd;
     }
 
-    void checkProgress() {
-        String refusal = "";
+    /** Returns why the strategy would refuse a write, or an empty string if it would accept one. */
+    String refusal() {
         try {
             replica.checkWritable(term);
+            return "";
         } catch (WaystationException e) {
-            refusal = String.valueOf(e.getMessage());
+            return String.valueOf(e.getMessage());
         }
+    }
+
+    void checkProgress() {
         progress.report(
                 environment.clock().monotonicNs(),
                 state.committed().position(),
                 isCommitted(),
-                refusal);
+                refusal());
     }
 
     /**

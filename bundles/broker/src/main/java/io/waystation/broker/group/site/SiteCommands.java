@@ -14,6 +14,7 @@ import io.waystation.spi.site.SiteRole;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -26,6 +27,9 @@ final class SiteCommands implements SiteAuthority {
      * write this much while it is isolated, so the two sites never use the same position.
      */
     static final long FAILOVER_GAP = 1L << 44;
+
+    private static final long WRITABLE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final long WRITABLE_POLL_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final SiteGate gate;
     private final SiteState state;
@@ -197,6 +201,25 @@ final class SiteCommands implements SiteAuthority {
                                 last.position())),
                 result);
         fence.endStartupWait();
+    }
+
+    @Override
+    public CompletableFuture<LogPoint> awaitWritable() {
+        long deadlineNs = environment.clock().monotonicNs() + WRITABLE_TIMEOUT_NS;
+        return call(result -> pollWritable(deadlineNs, result));
+    }
+
+    private void pollWritable(long deadlineNs, CompletableFuture<LogPoint> result) {
+        String refusal = gate.isMaster() ? gate.masterLog().refusal() : "this node is not master";
+        if (refusal.isEmpty()) {
+            result.complete(state.committed());
+        } else if (gate.isMaster() && environment.clock().monotonicNs() - deadlineNs < 0) {
+            executor.schedule(WRITABLE_POLL_NS, () -> pollWritable(deadlineNs, result));
+        } else {
+            result.completeExceptionally(
+                    new WaystationException(
+                            Category.RETRY, "The group refuses writes: " + refusal));
+        }
     }
 
     @Override
