@@ -97,7 +97,9 @@ final class Flusher implements Runnable {
     @Override
     public void run() {
         boolean hasFailed = false;
-        while (awaitWork(hasFailed ? RETRY_MS : intervalMs, hasFailed)) {
+        long startNs = System.nanoTime();
+        while (awaitWork(hasFailed ? RETRY_MS : intervalMs, hasFailed, startNs)) {
+            startNs = System.nanoTime();
             hasFailed = !flushOldest(true);
             while (!hasFailed && indexer.generations().length > 1) {
                 hasFailed = !flushOldest(false);
@@ -109,14 +111,24 @@ final class Flusher implements Runnable {
      * Waits until a generation is ready to flush, or until the timeout expires. After a failed
      * flush, always waits for the timeout.
      *
+     * @param previousStartNs the {@link System#nanoTime} at which the previous flush started
      * @return false if the flusher must stop
      */
-    private boolean awaitWork(long timeoutMs, boolean hasFailed) {
+    private boolean awaitWork(long timeoutMs, boolean hasFailed, long previousStartNs) {
         lock.lock();
         try {
-            long remainingNs = TimeUnit.MILLISECONDS.toNanos(timeoutMs);
-            while (remainingNs > 0 && !isStopped && (hasFailed || !isGenerationReady)) {
-                remainingNs = workAvailable.awaitNanos(remainingNs);
+            long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
+            while (!isStopped) {
+                long nowNs = System.nanoTime();
+                long waitNs = deadlineNs - nowNs;
+                if (isGenerationReady && !hasFailed) {
+                    boolean isFull = indexer.generations().length > 1;
+                    waitNs = Math.min(waitNs, FlushPolicy.delayNs(isFull, nowNs - previousStartNs));
+                }
+                if (waitNs <= 0) {
+                    break;
+                }
+                long unused = workAvailable.awaitNanos(waitNs);
             }
             isGenerationReady = false;
             return !isStopped && fatalError == null;

@@ -24,6 +24,26 @@ final class FlushPolicyTest extends StoreFixture {
     }
 
     @Test
+    void delayedFlushNeedsNoFurtherWrite() {
+        for (int flush = 0; flush < 10; flush++) {
+            feed.message(QUEUE, 0, ByteBuffer.allocate(MIB));
+            feed.commit();
+            feed.message(QUEUE, 0, ByteBuffer.allocate(MIB));
+            feed.commit();
+
+            long applied = store.status().appliedPosition();
+            RetentionTest.await(() -> store.status().storedPosition() == applied);
+        }
+    }
+
+    @Test
+    void onlyFullGenerationFollowsAnotherFlushAtOnce() {
+        assertEquals(30_000_000, FlushPolicy.delayNs(false, 10_000_000));
+        assertEquals(0, FlushPolicy.delayNs(false, 50_000_000));
+        assertEquals(0, FlushPolicy.delayNs(true, 10_000_000));
+    }
+
+    @Test
     void manyActiveQueuesPostponeTheFlush() {
         FlushPolicy policy = policy("store.flush", "sync");
 
