@@ -20,11 +20,14 @@ public record FeatureLevel(int number) {
     /** The formats added by the third release. */
     public static final FeatureLevel V3 = new FeatureLevel(3);
 
+    /** The formats added by the fourth release. */
+    public static final FeatureLevel V4 = new FeatureLevel(4);
+
     /**
      * The highest level that this release supports. Do not gate a feature on this constant; use a
      * numbered one such as {@link #V2}.
      */
-    public static final FeatureLevel LATEST = V3;
+    public static final FeatureLevel LATEST = V4;
 
     public FeatureLevel {
         Check.input(number >= 1, "A feature level must be 1 or greater: %s", number);
