@@ -1,5 +1,6 @@
 package io.waystation.spi.settings.catalog;
 
+import io.waystation.spi.settings.Owner;
 import io.waystation.spi.settings.Scope;
 import io.waystation.spi.settings.Setting;
 
@@ -49,6 +50,20 @@ public final class SettingsCatalog {
     /** Returns the settings that have the given scope. */
     public static List<Setting> of(Scope scope) {
         return SECTIONS.stream().flatMap(section -> section.of(scope).stream()).toList();
+    }
+
+    /** Returns the node settings that have the given owner. */
+    public static List<Setting> ownedBy(Owner owner) {
+        return of(Scope.NODE).stream().filter(each -> ownerOf(each.key()) == owner).toList();
+    }
+
+    /**
+     * Returns the owner of a node setting or a group option.
+     *
+     * @throws IllegalArgumentException if it is not declared
+     */
+    public static Owner ownerOf(String key) {
+        return SettingOwners.of(key);
     }
 
     /** Looks up a node setting. */
