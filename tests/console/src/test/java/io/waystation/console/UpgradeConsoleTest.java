@@ -3,6 +3,8 @@ package io.waystation.console;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.spi.cluster.FeatureLevel;
+
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
@@ -36,7 +38,9 @@ final class UpgradeConsoleTest {
             browser.seeText("#preview", "no node can return");
             browser.click("#submit");
             browser.seeNotification("Upgrade finalized.");
-            assertEquals(3, node.query("cluster", "status").path("featureLevel").asInt());
+            assertEquals(
+                    FeatureLevel.LATEST.number(),
+                    node.query("cluster", "status").path("featureLevel").asInt());
             AuditRecords.check(test, List.of(node.home()));
         }
     }

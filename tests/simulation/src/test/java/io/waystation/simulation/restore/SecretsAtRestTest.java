@@ -233,7 +233,7 @@ final class SecretsAtRestTest {
             Path features = node.data().resolve("cluster.properties");
             Files.writeString(
                     features,
-                    Files.readString(features).replace("featureLevel=3", "featureLevel=2"));
+                    Files.readString(features).replaceAll("featureLevel=\\d+", "featureLevel=2"));
             Files.deleteIfExists(keyFile(node));
             cluster.start(0);
             cluster.send("before");
