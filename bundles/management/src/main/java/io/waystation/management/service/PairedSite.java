@@ -3,6 +3,7 @@ package io.waystation.management.service;
 import io.waystation.management.auth.ActionGuard;
 import io.waystation.management.state.Controller;
 import io.waystation.management.state.PeriodicRefresh;
+import io.waystation.management.transfer.PairingScope;
 import io.waystation.management.transfer.SiteSettings;
 import io.waystation.spi.site.DisasterRecovery;
 import io.waystation.spi.site.SharedSettings;
@@ -25,7 +26,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Offers this site's users and settings to the disaster-recovery link, and exports the link's
- * metrics. It starts nothing until the site is paired. Runs with or without a console.
+ * metrics. It starts nothing until the site has a name. Runs with or without a console.
  */
 @Component(
         service = {},
@@ -38,8 +39,9 @@ public final class PairedSite {
     private final ServiceReference<Management> reference;
     private final SiteConfigurations sites;
     private final SiteConfigurations.Subscription subscription;
-    private final PeriodicRefresh starter = new PeriodicRefresh("paired-site", this::start);
+    private final PeriodicRefresh starter = new PeriodicRefresh("paired-site", this::followPairing);
     private final AtomicBoolean isStarting = new AtomicBoolean();
+    private volatile @Nullable PairingScope scope;
     private volatile @Nullable ServiceRegistration<SharedSettings> registration;
 
     /**
@@ -64,10 +66,20 @@ public final class PairedSite {
                 sites.subscribe(
                         "the users and settings",
                         configuration -> {
-                            if (configuration.isPaired() && !isStarting.getAndSet(true)) {
+                            if (!configuration.site().isEmpty()
+                                    && !configuration.isWitness()
+                                    && !isStarting.getAndSet(true)) {
                                 starter.start();
                             }
                         });
+    }
+
+    private void followPairing() {
+        start();
+        PairingScope started = scope;
+        if (started != null) {
+            started.enter();
+        }
     }
 
     private void start() {
@@ -91,7 +103,8 @@ public final class PairedSite {
                                                 change,
                                                 ActionGuard.DONE),
                         InstantSource.system());
-        registration = context.registerService(SharedSettings.class, shared, null);
+        scope = new PairingScope(parts.shared(), sites, shared);
+        registration = context.registerService(SharedSettings.class, scope, null);
     }
 
     private boolean isMirrored(String group) {

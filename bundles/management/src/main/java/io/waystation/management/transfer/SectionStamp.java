@@ -1,6 +1,7 @@
 package io.waystation.management.transfer;
 
 import io.waystation.controller.KeyValues;
+import io.waystation.spi.site.SharedSettings.Section;
 
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -16,6 +17,12 @@ import java.util.TreeMap;
  * @param digest the hash of the section's values at that version, used to detect local changes
  */
 record SectionStamp(long version, String digest) {
+    /**
+     * The primary's stamp at the start of a pairing. It keeps this digest until the mirror has its
+     * values, because a mirror of an earlier release keeps the versions of former pairings.
+     */
+    static final SectionStamp CLAIM = new SectionStamp(0, "claim");
+
     private static final String KEY = "dr-version.";
 
     static SectionStamp read(KeyValues shared, String section) {
@@ -39,12 +46,21 @@ record SectionStamp(long version, String digest) {
      * values have changed. A site that has never exchanged this section stays at version 0, so that
      * a new or rebuilt site cannot overwrite the other site's values.
      *
-     * @param isFounder whether this site is the primary and the other site is at version 0; only
-     *     then does this site advance from version 0
+     * @param isPrimary whether this site advances from version 0 if the other site is there too
      */
-    SectionStamp advance(Map<String, String> current, boolean isFounder, long nowMs) {
+    SectionStamp advance(
+            Map<String, String> current, Section remote, boolean isPrimary, long nowMs) {
+        if (digest.equals(CLAIM.digest)) {
+            if (remote.version() < version) {
+                return this;
+            }
+            return remote.version() > 0 && remote.values().equals(current)
+                    ? of(remote.version(), current)
+                    : new SectionStamp(Math.max(remote.version() + 1, nowMs), digest);
+        }
         SectionStamp next = of(Math.max(version + 1, nowMs), current);
-        boolean isNew = version == 0 ? isFounder : !next.digest.equals(digest);
+        boolean isNew =
+                version == 0 ? isPrimary && remote.version() == 0 : !next.digest.equals(digest);
         return isNew ? next : this;
     }
 

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -179,7 +180,8 @@ public final class SiteSettings implements SharedSettings {
                     SectionStamp own =
                             stored.advance(
                                     section.select(shared.values()),
-                                    isPrimary && remote.version() == 0,
+                                    remote,
+                                    isPrimary,
                                     clock.millis());
                     if (remote.version() <= own.version()) {
                         if (!own.equals(stored)) {
@@ -207,8 +209,7 @@ public final class SiteSettings implements SharedSettings {
             SharedSettings.Section remote,
             boolean isPrimary) {
         SectionStamp stored = SectionStamp.read(store.current(), DOCUMENT);
-        SectionStamp own =
-                stored.advance(values, isPrimary && remote.version() == 0, clock.millis());
+        SectionStamp own = stored.advance(values, remote, isPrimary, clock.millis());
         if (remote.version() > own.version()) {
             part.replace(remote.values(), AUTHOR);
             store.change(
@@ -220,7 +221,16 @@ public final class SiteSettings implements SharedSettings {
         }
     }
 
-    private static WaystationException forLink(ManagementException cause) {
+    /** Returns the stamps with which the primary starts a pairing. */
+    static Map<String, String> claims() {
+        Map<String, String> stamps = new TreeMap<>(SectionStamp.CLAIM.toChange(DOCUMENT));
+        for (SettingsSection section : SettingsSection.values()) {
+            stamps.putAll(SectionStamp.CLAIM.toChange(section.name()));
+        }
+        return stamps;
+    }
+
+    static WaystationException forLink(ManagementException cause) {
         return new WaystationException(
                 cause.reason() == Reason.FAILED ? Category.RETRY : Category.ERROR,
                 String.valueOf(cause.getMessage()),
