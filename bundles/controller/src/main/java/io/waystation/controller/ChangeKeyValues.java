@@ -1,5 +1,7 @@
 package io.waystation.controller;
 
+import io.waystation.spi.cluster.FeatureLevel;
+
 import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
@@ -11,14 +13,12 @@ import java.util.TreeMap;
  * @param expectedRevision the {@link KeyValues} revision that the sender read; at any other
  *     revision the command has no effect
  * @param changes the new values by key; an empty string deletes the entry
- * @param hasExtendedLimits whether the limits of feature level 3 apply. The command carries this,
- *     because voters learn of a new level at different times but must reach the same verdict
+ * @param limits the feature level that introduced the limits that apply: 1, 3 or 4. The command
+ *     carries this, because voters learn of a new level at different times but must reach the same
+ *     verdict
  */
 public record ChangeKeyValues(
-        long requestId,
-        long expectedRevision,
-        Map<String, String> changes,
-        boolean hasExtendedLimits)
+        long requestId, long expectedRevision, Map<String, String> changes, FeatureLevel limits)
         implements ControllerCommand {
 
     public ChangeKeyValues {
@@ -27,7 +27,7 @@ public record ChangeKeyValues(
 
     /** Creates a command that every release can apply. */
     public ChangeKeyValues(long requestId, long expectedRevision, Map<String, String> changes) {
-        this(requestId, expectedRevision, changes, false);
+        this(requestId, expectedRevision, changes, FeatureLevel.V1);
     }
 
     /** Omits the values, which may be secrets and must not be logged. */

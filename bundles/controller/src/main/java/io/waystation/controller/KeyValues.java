@@ -1,12 +1,11 @@
 package io.waystation.controller;
 
+import io.waystation.controller.compat.SharedLimits;
 import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.cluster.FeatureLevel;
-import io.waystation.spi.secret.SecretsKey;
 
 import org.jspecify.annotations.Nullable;
 
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
@@ -17,8 +16,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The content of the key-value store that the cluster's consoles share. The values are short
- * strings that the controller does not interpret. Immutable.
+ * The content of the key-value store that the cluster's consoles share. Each value is a document of
+ * a {@link DocumentType}, whose text the controller does not interpret. Immutable.
  *
  * @param revision increases by one with each change
  * @param values the entries; no value is empty
@@ -28,36 +27,6 @@ public record KeyValues(long revision, Map<String, String> values, List<Long> re
     /** The content before the first change. */
     public static final KeyValues EMPTY = new KeyValues(0, Map.of(), List.of());
 
-    /**
-     * The maximum number of entries below feature level 3. It is small because all entries are then
-     * sent in every response to a request for the controller's state.
-     */
-    public static final int VALUES_MAX = 500;
-
-    /** The prefix of the entries that have limits of their own from feature level 3. */
-    public static final String CLIENT_USER_PREFIX = "client-user.";
-
-    /** The maximum number of entries of client users. A long user has several. */
-    public static final int CLIENT_USER_VALUES_MAX = 16_000;
-
-    /**
-     * The maximum UTF-8 size of the keys and values of client users. A restore replaces all of them
-     * with one Raft command, which may have 8 MiB.
-     */
-    public static final int CLIENT_USER_BYTES_MAX = 5 << 20;
-
-    /** The maximum number of all other entries from feature level 3. */
-    public static final int OTHER_VALUES_MAX = 1_000;
-
-    public static final int VALUE_CHARS_MAX = 1_000;
-
-    /** The maximum length of an encrypted value. Such values exist from feature level 3. */
-    public static final int ENCRYPTED_CHARS_MAX = SecretsKey.encryptedCharsMax(VALUE_CHARS_MAX);
-
-    private static final String LIMIT_EXCEEDED_MESSAGE =
-            "There are too many accounts and settings, or a text is too long";
-
-    static final int KEY_CHARS_MAX = 100;
     static final int RECENT_MAX = 100;
 
     public KeyValues {
@@ -85,11 +54,7 @@ public record KeyValues(long revision, Map<String, String> values, List<Long> re
 
     /** Returns a sorted view of the entries whose key has a prefix, without reading the others. */
     public Map<String, String> withPrefix(String prefix) {
-        return withPrefix((SortedMap<String, String>) values, prefix);
-    }
-
-    private static Map<String, String> withPrefix(SortedMap<String, String> all, String prefix) {
-        return all.subMap(prefix, prefix + Character.MAX_VALUE);
+        return ((SortedMap<String, String>) values).subMap(prefix, prefix + Character.MAX_VALUE);
     }
 
     /** Returns the changes that lead from other entries to these. An empty value is a deletion. */
@@ -134,8 +99,9 @@ public record KeyValues(long revision, Map<String, String> values, List<Long> re
         if (command.expectedRevision() != revision) {
             return new Result(Verdict.STALE_VERSION, this);
         }
-        SortedMap<String, String> changed = valuesAfter(command.changes());
-        if (!exceededLimit(command, changed).isEmpty()) {
+        // From feature level 4 only the sender checks the limits, at this same revision. Voters of
+        // different releases then agree, even if they know different types.
+        if (!command.limits().isAtLeast(FeatureLevel.V4) && !exceededLimit(command).isEmpty()) {
             return new Result(Verdict.INVALID, this);
         }
         List<Long> requests = new ArrayList<>(recentRequestIds);
@@ -143,42 +109,20 @@ public record KeyValues(long revision, Map<String, String> values, List<Long> re
         int first = Math.max(0, requests.size() - RECENT_MAX);
         return new Result(
                 Verdict.CONFIRMED,
-                new KeyValues(revision + 1, changed, requests.subList(first, requests.size())));
+                new KeyValues(
+                        revision + 1,
+                        valuesAfter(command.changes()),
+                        requests.subList(first, requests.size())));
     }
 
-    /** Returns the error message for a command that is {@link Verdict#INVALID}. */
+    /**
+     * Returns why a command must not be submitted, or an empty string if it is within the limits.
+     */
     public String exceededLimit(ChangeKeyValues command) {
-        return exceededLimit(command, valuesAfter(command.changes()));
-    }
-
-    private static String exceededLimit(ChangeKeyValues command, SortedMap<String, String> after) {
-        if (!isWithinLimits(command)) {
-            return LIMIT_EXCEEDED_MESSAGE;
-        }
-        if (!command.hasExtendedLimits()) {
-            return after.size() <= VALUES_MAX
-                    ? ""
-                    : "Accounts, client users and settings share "
-                            + VALUES_MAX
-                            + " entries until the upgrade to feature level 3 is finalized";
-        }
-        Map<String, String> users = withPrefix(after, CLIENT_USER_PREFIX);
-        if (users.size() > CLIENT_USER_VALUES_MAX || bytes(users) > CLIENT_USER_BYTES_MAX) {
-            return "The client users exceed "
-                    + (CLIENT_USER_BYTES_MAX >> 20)
-                    + " MiB; remove some, or replace permissions with prefixes that end in '*'";
-        }
-        return after.size() - users.size() <= OTHER_VALUES_MAX ? "" : LIMIT_EXCEEDED_MESSAGE;
-    }
-
-    private static long bytes(Map<String, String> entries) {
-        return entries.entrySet().stream()
-                .mapToLong(entry -> bytes(entry.getKey()) + bytes(entry.getValue()))
-                .sum();
-    }
-
-    private static long bytes(String text) {
-        return text.getBytes(StandardCharsets.UTF_8).length;
+        Map<String, String> changes = command.changes();
+        return command.limits().isAtLeast(FeatureLevel.V4)
+                ? DocumentLimits.exceeded(this, changes)
+                : SharedLimits.exceeded(command.limits(), changes, valuesAfter(changes));
     }
 
     /**
@@ -189,28 +133,17 @@ public record KeyValues(long revision, Map<String, String> values, List<Long> re
      */
     public ChangeKeyValues command(
             long requestId, Map<String, String> changes, ClusterFeatures features) {
-        return new ChangeKeyValues(
-                requestId,
-                revision,
-                changes,
-                features.isEnabled(FeatureLevel.V3) || values.size() > VALUES_MAX);
+        FeatureLevel limits = FeatureLevel.V1;
+        if (features.isEnabled(FeatureLevel.V4)) {
+            limits = FeatureLevel.V4;
+        } else if (features.isEnabled(FeatureLevel.V3) || values.size() > SharedLimits.VALUES_MAX) {
+            limits = FeatureLevel.V3;
+        }
+        return new ChangeKeyValues(requestId, revision, changes, limits);
     }
 
     private static @Nullable String emptyToNull(String text) {
         return text.isEmpty() ? null : text;
-    }
-
-    private static boolean isWithinLimits(ChangeKeyValues command) {
-        return command.changes().entrySet().stream()
-                .allMatch(
-                        change ->
-                                change.getKey().length() <= KEY_CHARS_MAX
-                                        && change.getValue().length()
-                                                <= charsMax(change.getValue()));
-    }
-
-    private static int charsMax(String value) {
-        return SecretsKey.isEncrypted(value) ? ENCRYPTED_CHARS_MAX : VALUE_CHARS_MAX;
     }
 
     /**

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.controller.compat.SharedLimits;
 import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.cluster.ClusterId;
 import io.waystation.spi.cluster.FeatureLevel;
@@ -53,13 +54,13 @@ class KeyValuesTest {
     @Test
     void enforcesSizeLimits() {
         KeyValues full = KeyValues.EMPTY;
-        for (int i = 0; i < KeyValues.VALUES_MAX; i++) {
+        for (int i = 0; i < SharedLimits.VALUES_MAX; i++) {
             full = confirmed(full, new ChangeKeyValues(i, i, Map.of("key" + i, "x")));
         }
         assertEquals(KeyValues.RECENT_MAX, full.recentRequestIds().size());
         ChangeKeyValues more = new ChangeKeyValues(-1, full.revision(), Map.of("more", "x"));
         assertEquals(Verdict.INVALID, full.apply(more).verdict());
-        String tooLong = "x".repeat(KeyValues.VALUE_CHARS_MAX + 1);
+        String tooLong = "x".repeat(SharedLimits.VALUE_CHARS_MAX + 1);
         ChangeKeyValues longer = new ChangeKeyValues(-1, full.revision(), Map.of("key1", tooLong));
         assertEquals(Verdict.INVALID, full.apply(longer).verdict());
     }
@@ -71,7 +72,11 @@ class KeyValuesTest {
     }
 
     private static ChangeKeyValues extended(KeyValues base, Map<String, String> changes) {
-        return base.command(base.revision() + 1, changes, ClusterFeatures.latest());
+        return base.command(
+                base.revision() + 1,
+                changes,
+                ClusterFeatures.fixed(
+                        FeatureLevel.V3, new ClusterId("0123456789abcdef0123456789abcdef")));
     }
 
     @Test
@@ -79,7 +84,7 @@ class KeyValuesTest {
         ClusterFeatures level2 =
                 ClusterFeatures.fixed(
                         FeatureLevel.V2, new ClusterId("0123456789abcdef0123456789abcdef"));
-        Map<String, String> users = entries(KeyValues.CLIENT_USER_PREFIX, 501, 1);
+        Map<String, String> users = entries(DocumentType.CLIENT_USER.key(), 501, 1);
         ChangeKeyValues early = KeyValues.EMPTY.command(1, users, level2);
         assertEquals(Verdict.INVALID, KeyValues.EMPTY.apply(early).verdict());
 
@@ -91,8 +96,8 @@ class KeyValuesTest {
     void clientUsersAndOtherEntriesDoNotShareALimit() {
         for (Map<String, String> most :
                 List.of(
-                        entries(KeyValues.CLIENT_USER_PREFIX, KeyValues.CLIENT_USER_VALUES_MAX, 1),
-                        entries(KeyValues.CLIENT_USER_PREFIX, 5_161, 1_000))) {
+                        entries(DocumentType.CLIENT_USER.key(), 16_000, 1),
+                        entries(DocumentType.CLIENT_USER.key(), 5_161, 1_000))) {
             KeyValues users = confirmed(KeyValues.EMPTY, extended(KeyValues.EMPTY, most));
             KeyValues full = confirmed(users, extended(users, entries("account.", 1_000, 1)));
 

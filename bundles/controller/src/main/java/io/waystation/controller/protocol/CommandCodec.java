@@ -18,6 +18,7 @@ import io.waystation.controller.RecordElection;
 import io.waystation.controller.ReplaceConfiguration;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
+import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.cluster.FormatVersion;
 import io.waystation.spi.mastership.LogEnd;
 import io.waystation.spi.mastership.NextEra;
@@ -48,6 +49,7 @@ public final class CommandCodec {
     private static final int RECORD_ELECTION = 13;
     private static final int CHANGE_TOPOLOGY = 14;
     private static final int CHANGE_KEY_VALUES_EXTENDED = 15;
+    private static final int CHANGE_DOCUMENTS = 16;
 
     private CommandCodec() {}
 
@@ -157,7 +159,11 @@ public final class CommandCodec {
             case ChangeStrategy change -> CHANGE_STRATEGY;
             case ReplaceConfiguration replace -> REPLACE_CONFIGURATION;
             case ChangeKeyValues change ->
-                    change.hasExtendedLimits() ? CHANGE_KEY_VALUES_EXTENDED : CHANGE_KEY_VALUES;
+                    switch (change.limits().number()) {
+                        case 1, 2 -> CHANGE_KEY_VALUES;
+                        case 3 -> CHANGE_KEY_VALUES_EXTENDED;
+                        default -> CHANGE_DOCUMENTS;
+                    };
             case ChangeVoters change -> CHANGE_VOTERS;
             case RecordElection note -> RECORD_ELECTION;
             case ChangeTopology change -> CHANGE_TOPOLOGY;
@@ -182,17 +188,18 @@ public final class CommandCodec {
                             in.number(),
                             in.number(),
                             in.texts());
-            case CHANGE_KEY_VALUES, CHANGE_KEY_VALUES_EXTENDED ->
-                    new ChangeKeyValues(
-                            in.number(),
-                            in.number(),
-                            in.texts(),
-                            kind == CHANGE_KEY_VALUES_EXTENDED);
+            case CHANGE_KEY_VALUES -> keyValues(in, FeatureLevel.V1);
+            case CHANGE_KEY_VALUES_EXTENDED -> keyValues(in, FeatureLevel.V3);
+            case CHANGE_DOCUMENTS -> keyValues(in, FeatureLevel.V4);
             case CHANGE_VOTERS -> new ChangeVoters(in.number(), RecordCodec.members(in));
             case RECORD_ELECTION -> new RecordElection(in.group(), ElectionCodec.election(in));
             case CHANGE_TOPOLOGY -> TopologyCodec.command(in);
             default -> read(in, kind, in.group());
         };
+    }
+
+    private static ChangeKeyValues keyValues(Decoder in, FeatureLevel limits) {
+        return new ChangeKeyValues(in.number(), in.number(), in.texts(), limits);
     }
 
     private static GroupCommand read(Decoder in, int kind, GroupName group) {

@@ -23,6 +23,9 @@ final class KeyValueHistory {
     /** The number of changes above which a delta is not repeated at each retry of a request. */
     private static final int SMALL_DELTA_MAX = 500;
 
+    /** The same threshold for the total length of the changed documents. */
+    private static final int SMALL_DELTA_CHARS_MAX = 500_000;
+
     /**
      * The pause before a node gets the same large delta again. Nodes retry five times a second, and
      * megabytes at that rate would delay the heartbeats on the same connection.
@@ -63,7 +66,9 @@ final class KeyValueHistory {
             return null;
         }
         KeyValueDelta delta = since(known);
-        if (delta.changes().size() > SMALL_DELTA_MAX) {
+        if (delta.changes().size() > SMALL_DELTA_MAX
+                || delta.changes().values().stream().mapToLong(String::length).sum()
+                        > SMALL_DELTA_CHARS_MAX) {
             largeTransfers.put(node, new Transfer(known, nowNs));
         }
         return delta;

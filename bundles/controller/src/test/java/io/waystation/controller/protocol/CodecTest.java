@@ -40,6 +40,7 @@ import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
+import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.mastership.GroupWish;
 import io.waystation.spi.mastership.LogEnd;
 import io.waystation.spi.mastership.NextEra;
@@ -106,7 +107,7 @@ class CodecTest {
                 REPLACE,
                 new ChangeVoters(4, Map.of(A, 0, B, 7)),
                 RECORD_ELECTION,
-                new ChangeKeyValues(4, 0, Map.of("client-user.a", "x"), true),
+                new ChangeKeyValues(4, 0, Map.of("client-user.a", "x"), FeatureLevel.V3),
                 CHANGE_KEY_VALUES);
     }
 
@@ -212,8 +213,8 @@ class CodecTest {
 
     /** These commands are stored in the Raft log. */
     @ParameterizedTest
-    @CsvSource({"09,false", "0f,true"})
-    void keepsTheFormatOfKeyValueChanges(String kind, boolean hasExtendedLimits) {
+    @CsvSource({"09,1", "0f,3", "10,4"})
+    void keepsTheFormatOfKeyValueChanges(String kind, int level) {
         String stored =
                 "01"
                         + kind
@@ -223,7 +224,8 @@ class CodecTest {
                         + "0000000161"
                         + "0000000162";
         ByteBuffer bytes = ByteBuffer.wrap(HexFormat.of().parseHex(stored));
-        ChangeKeyValues command = new ChangeKeyValues(4, 2, Map.of("a", "b"), hasExtendedLimits);
+        ChangeKeyValues command =
+                new ChangeKeyValues(4, 2, Map.of("a", "b"), new FeatureLevel(level));
         assertEquals(command, CommandCodec.decode(bytes));
         assertEquals(bytes, CommandCodec.encode(command));
     }

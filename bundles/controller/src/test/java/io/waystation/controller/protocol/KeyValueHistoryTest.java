@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import io.waystation.controller.ChangeKeyValues;
 import io.waystation.controller.KeyValues;
 import io.waystation.spi.NodeId;
+import io.waystation.spi.cluster.FeatureLevel;
 
 import org.junit.jupiter.api.Test;
 
@@ -28,7 +29,10 @@ final class KeyValueHistoryTest {
         current =
                 current.apply(
                                 new ChangeKeyValues(
-                                        random.nextLong(), current.revision(), changes, true))
+                                        random.nextLong(),
+                                        current.revision(),
+                                        changes,
+                                        FeatureLevel.V3))
                         .keyValues();
         history.advance(current);
     }

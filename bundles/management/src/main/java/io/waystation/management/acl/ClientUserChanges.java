@@ -58,7 +58,7 @@ final class ClientUserChanges {
         if (StoredClientUsers.count(stored) + users.size() > ClientUsers.USERS_MAX) {
             throw Rejection.TOO_MANY_CLIENT_USERS.exception(ClientUsers.USERS_MAX);
         }
-        return effective(stored, withNode(stored, changes));
+        return withNode(stored, changes);
     }
 
     private static Map<String, String> entries(NewClientUser desired, ClusterFeatures features) {
@@ -90,15 +90,6 @@ final class ClientUserChanges {
             throw new ManagementException(
                     Reason.INVALID, features.refusal(FeatureLevel.V3, feature));
         }
-    }
-
-    /** Returns the updates without the deletions of absent entries. */
-    private static Map<String, String> effective(
-            Map<String, String> stored, Map<String, String> updates) {
-        Map<String, String> changes = new HashMap<>(updates);
-        changes.entrySet()
-                .removeIf(each -> each.getValue().isEmpty() && !stored.containsKey(each.getKey()));
-        return changes;
     }
 
     /**
@@ -170,10 +161,8 @@ final class ClientUserChanges {
         if (!current.user().equals(expected)) {
             throw Rejection.MODIFIED.exception(current.user().describe());
         }
-        return effective(
-                stored,
-                StoredClientUsers.put(
-                        new UserWithSecret(desired, current.secretKey(), current.previous())));
+        return StoredClientUsers.put(
+                new UserWithSecret(desired, current.secretKey(), current.previous()));
     }
 
     /**

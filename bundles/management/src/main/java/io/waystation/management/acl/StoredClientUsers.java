@@ -1,6 +1,6 @@
 package io.waystation.management.acl;
 
-import io.waystation.controller.KeyValues;
+import io.waystation.controller.DocumentType;
 import io.waystation.spi.access.AccessRules;
 import io.waystation.spi.access.ClientAccess;
 import io.waystation.spi.access.ClientRights;
@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
 import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,18 +31,9 @@ final class StoredClientUsers {
     /** The access key with which the nodes themselves call brokers. No other user can have it. */
     static final String NODE = ClientAccess.NODE_USER;
 
-    private static final String USER = KeyValues.CLIENT_USER_PREFIX;
-    private static final String CONTROL = "access-control";
+    private static final String USER = DocumentType.CLIENT_USER.key();
+    private static final String CONTROL = DocumentType.ACCESS_CONTROL.key();
     private static final String ON = "on";
-
-    /**
-     * The separator before the part number in a key such as {@code client-user.shop#1}. A user
-     * entry that is too long for one value is split into numbered parts.
-     */
-    private static final char PART = '#';
-
-    private static final int PARTS_MAX = 10;
-    private static final int PART_CHARS = KeyValues.VALUE_CHARS_MAX;
 
     private static final String SEPARATOR = " ";
     private static final String ADMINISTRATOR = "administrator";
@@ -158,27 +148,19 @@ final class StoredClientUsers {
     }
 
     static Optional<UserWithSecret> find(Map<String, String> shared, String accessKey) {
-        String text = accessKey.indexOf(PART) < 0 ? text(shared, accessKey) : "";
+        String text = text(shared, accessKey);
         return text.isEmpty() ? Optional.empty() : Optional.of(UserWithSecret.of(accessKey, text));
     }
 
     /** Returns a user's encoded text, which is empty if there is no such user. */
     static String text(Map<String, String> shared, String accessKey) {
-        String first = shared.getOrDefault(key(accessKey, 0), "");
-        if (!shared.containsKey(key(accessKey, 1))) {
-            return first;
-        }
-        StringBuilder text = new StringBuilder(first);
-        for (int i = 1; i < PARTS_MAX; i++) {
-            text.append(shared.getOrDefault(key(accessKey, i), ""));
-        }
-        return text.toString();
+        return shared.getOrDefault(USER + accessKey, "");
     }
 
     /** Returns the access keys of all users, including the nodes' internal user. */
     static Stream<String> accessKeys(Map<String, String> shared) {
         return shared.keySet().stream()
-                .filter(key -> key.startsWith(USER) && key.indexOf(PART) < 0)
+                .filter(key -> key.startsWith(USER))
                 .map(key -> key.substring(USER.length()));
     }
 
@@ -186,12 +168,8 @@ final class StoredClientUsers {
     static void forEachText(Map<String, String> shared, BiConsumer<String, String> action) {
         shared.forEach(
                 (key, value) -> {
-                    if (key.startsWith(USER) && key.indexOf(PART) < 0) {
-                        String accessKey = key.substring(USER.length());
-                        // Only a full entry can have further parts.
-                        action.accept(
-                                accessKey,
-                                value.length() < PART_CHARS ? value : text(shared, accessKey));
+                    if (key.startsWith(USER)) {
+                        action.accept(key.substring(USER.length()), value);
                     }
                 });
     }
@@ -229,27 +207,16 @@ final class StoredClientUsers {
     }
 
     /**
-     * Returns the key-value updates that store a user's encoded text. A long text is split across
-     * several entries.
+     * Returns the key-value updates that store a user's encoded text.
      *
-     * @throws IllegalArgumentException if the text needs more than the maximum number of entries
+     * @throws IllegalArgumentException if the text is too long
      */
     private static Map<String, String> write(String accessKey, String text) {
-        if (text.length() > PARTS_MAX * PART_CHARS) {
+        if (text.length() > DocumentType.CLIENT_USER.charsMax()) {
             throw new IllegalArgumentException(
                     "Too many permissions for one user; use prefixes that end in '*'");
         }
-        Map<String, String> values = new LinkedHashMap<>();
-        for (int i = 0; i < PARTS_MAX; i++) {
-            int from = Math.min(i * PART_CHARS, text.length());
-            int to = Math.min(from + PART_CHARS, text.length());
-            values.put(key(accessKey, i), text.substring(from, to));
-        }
-        return values;
-    }
-
-    private static String key(String accessKey, int part) {
-        return USER + accessKey + (part == 0 ? "" : PART + Integer.toString(part));
+        return Map.of(USER + accessKey, text);
     }
 
     /** Returns the access rules that brokers enforce. */

@@ -1,5 +1,6 @@
 package io.waystation.management.backup;
 
+import io.waystation.controller.DocumentType;
 import io.waystation.controller.KeyValues;
 import io.waystation.management.alert.Alarm.Cause;
 import io.waystation.management.alert.Alarm.Kind;
@@ -19,7 +20,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class LastBackups {
 
-    private static final String KEY = "backup.";
+    private static final String KEY = DocumentType.LAST_BACKUP.key();
 
     private LastBackups() {}
 

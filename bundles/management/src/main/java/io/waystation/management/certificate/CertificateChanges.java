@@ -42,11 +42,11 @@ final class CertificateChanges {
             KeyValues shared, CertificateMode mode, Supplier<TlsIdentity> nodeIdentity) {
         Map<String, String> changes = new TreeMap<>(Map.of(StoredCertificates.MODE, mode.label()));
         if (mode == CertificateMode.OFF) {
-            changes.putAll(StoredCertificates.putNode(shared, Optional.empty()));
+            changes.putAll(StoredCertificates.putNode(Optional.empty()));
         } else if (StoredCertificates.authorities(shared).isEmpty()) {
             throw invalid("Add a trusted client CA first");
         } else if (StoredCertificates.nodePem(shared).isEmpty()) {
-            changes.putAll(StoredCertificates.putNode(shared, Optional.of(nodeIdentity.get())));
+            changes.putAll(StoredCertificates.putNode(Optional.of(nodeIdentity.get())));
         }
         return changes;
     }
@@ -61,7 +61,7 @@ final class CertificateChanges {
         if (all.size() > AUTHORITIES_MAX) {
             throw invalid("At most " + AUTHORITIES_MAX + " client CAs can be trusted");
         }
-        return StoredCertificates.putAuthorities(shared, List.copyOf(all));
+        return StoredCertificates.putAuthorities(List.copyOf(all));
     }
 
     private static void requireAuthority(X509Certificate certificate, Instant now) {
@@ -96,7 +96,7 @@ final class CertificateChanges {
         if (left.isEmpty() && StoredCertificates.mode(shared.values()) != CertificateMode.OFF) {
             throw invalid("The last client CA cannot be removed while client certificates are on");
         }
-        return StoredCertificates.putAuthorities(shared, left);
+        return StoredCertificates.putAuthorities(left);
     }
 
     static Map<String, String> putLists(KeyValues shared, List<X509CRL> uploaded) {
@@ -117,7 +117,7 @@ final class CertificateChanges {
                     "At most %s revocation lists with %s certificates in total can be stored"
                             .formatted(LISTS_MAX, REVOKED_MAX));
         }
-        return StoredCertificates.putLists(shared, List.copyOf(all.values()));
+        return StoredCertificates.putLists(List.copyOf(all.values()));
     }
 
     static Map<String, String> removeList(KeyValues shared, String id) {
@@ -125,7 +125,7 @@ final class CertificateChanges {
         if (!left.removeIf(list -> list.id().equals(id))) {
             throw ManagementException.notFound("revocation list", CertificateText.printable(id));
         }
-        return StoredCertificates.putLists(shared, left);
+        return StoredCertificates.putLists(left);
     }
 
     private static ManagementException invalid(String message) {

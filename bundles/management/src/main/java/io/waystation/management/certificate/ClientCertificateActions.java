@@ -180,7 +180,7 @@ public final class ClientCertificateActions {
                                         + " "
                                         + CertificateText.printable(pattern))
                                 .strip()),
-                shared -> StoredCertificates.putMapping(shared, UserMapping.parse(field, pattern)));
+                shared -> StoredCertificates.putMapping(UserMapping.parse(field, pattern)));
     }
 
     @Endpoint(

@@ -1,7 +1,7 @@
 package io.waystation.management.certificate;
 
+import io.waystation.controller.DocumentType;
 import io.waystation.controller.KeyValues;
-import io.waystation.management.state.SplitValue;
 import io.waystation.management.state.StoredDocument;
 import io.waystation.spi.tls.Pem;
 import io.waystation.spi.tls.TlsIdentity;
@@ -21,17 +21,17 @@ public final class StoredCertificates {
     /** The prefix of all entries. */
     public static final String PREFIX = "client-certificates.";
 
-    static final String MODE = PREFIX + "mode";
+    static final String MODE = DocumentType.CERTIFICATE_MODE.key();
 
     private static final StoredDocument<Authorities> AUTHORITIES =
-            new StoredDocument<>(PREFIX + "ca.", Authorities.class);
+            new StoredDocument<>(DocumentType.CLIENT_AUTHORITIES, Authorities.class);
     private static final StoredDocument<UserMapping> MAPPING =
-            new StoredDocument<>(PREFIX + "mapping.", UserMapping.class);
+            new StoredDocument<>(DocumentType.CERTIFICATE_MAPPING, UserMapping.class);
     private static final StoredDocument<Lists> LISTS =
-            new StoredDocument<>(PREFIX + "crl.", Lists.class);
+            new StoredDocument<>(DocumentType.REVOCATION_LISTS, Lists.class);
 
     /** PEM with a vertical bar for each line break, because an entry is a single line. */
-    private static final SplitValue NODE = new SplitValue(PREFIX + "secret.node.");
+    private static final String NODE = DocumentType.NODE_IDENTITY.key();
 
     record Authorities(String pem) {}
 
@@ -83,22 +83,23 @@ public final class StoredCertificates {
 
     /** Returns the nodes' own client certificate and its key as PEM, unless the mode is off. */
     static Optional<String> nodePem(KeyValues shared) {
-        return Optional.of(NODE.read(shared).replace('|', '\n')).filter(pem -> !pem.isEmpty());
+        return Optional.of(shared.values().getOrDefault(NODE, "").replace('|', '\n'))
+                .filter(pem -> !pem.isEmpty());
     }
 
-    static Map<String, String> putAuthorities(KeyValues shared, List<X509Certificate> authorities) {
-        return AUTHORITIES.changes(shared, new Authorities(Pem.of(authorities)));
+    static Map<String, String> putAuthorities(List<X509Certificate> authorities) {
+        return AUTHORITIES.changes(new Authorities(Pem.of(authorities)));
     }
 
-    static Map<String, String> putMapping(KeyValues shared, UserMapping mapping) {
-        return MAPPING.changes(shared, mapping);
+    static Map<String, String> putMapping(UserMapping mapping) {
+        return MAPPING.changes(mapping);
     }
 
-    static Map<String, String> putLists(KeyValues shared, List<RevocationList> lists) {
-        return LISTS.changes(shared, new Lists(lists));
+    static Map<String, String> putLists(List<RevocationList> lists) {
+        return LISTS.changes(new Lists(lists));
     }
 
-    static Map<String, String> putNode(KeyValues shared, Optional<TlsIdentity> node) {
-        return NODE.changes(shared, node.map(TlsIdentity::pem).orElse("").replace('\n', '|'));
+    static Map<String, String> putNode(Optional<TlsIdentity> node) {
+        return Map.of(NODE, node.map(TlsIdentity::pem).orElse("").replace('\n', '|'));
     }
 }

@@ -1,5 +1,6 @@
 package io.waystation.management.directory;
 
+import io.waystation.controller.DocumentType;
 import io.waystation.management.Default;
 import io.waystation.management.auth.RoleMapping;
 import io.waystation.management.plugin.PluginFile;
@@ -45,7 +46,7 @@ public record DirectorySettings(
 
     /** The {@code secret} in the prefix makes the store encrypt the document. */
     static final StoredDocument<DirectorySettings> STORED =
-            new StoredDocument<>("sign-in.ldap.secret.", DirectorySettings.class);
+            new StoredDocument<>(DocumentType.LDAP_SETTINGS, DirectorySettings.class);
 
     /** The kind of server, which determines the defaults and how nested groups are resolved. */
     public enum Kind {

@@ -95,7 +95,7 @@ public final class LdapSignIn {
                     Reason.CONFLICT, "LDAP sign-in was modified concurrently; reload and retry");
         }
         return DirectorySettings.STORED.changes(
-                now, SettingsCheck.complete(desired, DirectorySettings.STORED.read(now)));
+                SettingsCheck.complete(desired, DirectorySettings.STORED.read(now)));
     }
 
     /** Deletes the settings. The sessions of directory users end at their next check. */
@@ -107,7 +107,7 @@ public final class LdapSignIn {
         context.change(
                 REMOVE_LDAP,
                 new Change(TARGET, describeStored(), ""),
-                () -> shared.change(DirectorySettings.STORED::removal));
+                () -> shared.change(_ -> DirectorySettings.STORED.removal()));
     }
 
     /**

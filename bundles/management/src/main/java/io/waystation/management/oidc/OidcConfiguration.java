@@ -99,9 +99,7 @@ public final class OidcConfiguration {
                     }
                     settings.validate();
                     shared.change(
-                            seen ->
-                                    StoredOidc.changes(
-                                            seen, StoredOidc.withSavedSecret(seen, settings)));
+                            seen -> StoredOidc.changes(StoredOidc.withSavedSecret(seen, settings)));
                 });
     }
 
@@ -114,7 +112,7 @@ public final class OidcConfiguration {
         context.change(
                 REMOVE_OIDC,
                 new Change(TARGET, describeSaved(), ""),
-                () -> shared.change(StoredOidc::removal));
+                () -> shared.change(_ -> StoredOidc.removal()));
     }
 
     private String describeSaved() {

@@ -1,5 +1,6 @@
 package io.waystation.management.oidc;
 
+import io.waystation.controller.DocumentType;
 import io.waystation.controller.KeyValues;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
@@ -11,15 +12,15 @@ import java.util.TreeMap;
 
 /**
  * The settings in the shared key-value store. The client secret has an entry of its own, which the
- * store encrypts because of its name.
+ * store encrypts because of its type.
  */
 final class StoredOidc {
     /** The settings, whose secret is empty for a public client and otherwise null. */
     private static final StoredDocument<OidcSettings> SETTINGS =
-            new StoredDocument<>("sign-in.oidc.settings.", OidcSettings.class);
+            new StoredDocument<>(DocumentType.OIDC_SETTINGS, OidcSettings.class);
 
     private static final StoredDocument<String> SECRET =
-            new StoredDocument<>("sign-in.oidc.secret.", String.class);
+            new StoredDocument<>(DocumentType.OIDC_SECRET, String.class);
 
     private StoredOidc() {}
 
@@ -60,22 +61,20 @@ final class StoredOidc {
     }
 
     /** Returns the changes that store the settings. A null secret keeps the stored one. */
-    static Map<String, String> changes(KeyValues shared, OidcSettings settings) {
+    static Map<String, String> changes(OidcSettings settings) {
         String secret = settings.clientSecret();
         Map<String, String> changes =
                 new TreeMap<>(
-                        SETTINGS.changes(
-                                shared, settings.withSecret(hasSecret(settings) ? null : "")));
+                        SETTINGS.changes(settings.withSecret(hasSecret(settings) ? null : "")));
         if (secret != null) {
-            changes.putAll(
-                    secret.isEmpty() ? SECRET.removal(shared) : SECRET.changes(shared, secret));
+            changes.putAll(secret.isEmpty() ? SECRET.removal() : SECRET.changes(secret));
         }
         return changes;
     }
 
-    static Map<String, String> removal(KeyValues shared) {
-        Map<String, String> changes = new TreeMap<>(SETTINGS.removal(shared));
-        changes.putAll(SECRET.removal(shared));
+    static Map<String, String> removal() {
+        Map<String, String> changes = new TreeMap<>(SETTINGS.removal());
+        changes.putAll(SECRET.removal());
         return changes;
     }
 }

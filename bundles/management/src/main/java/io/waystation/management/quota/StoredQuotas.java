@@ -1,9 +1,9 @@
 package io.waystation.management.quota;
 
+import io.waystation.controller.DocumentType;
 import io.waystation.controller.KeyValues;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
-import io.waystation.management.state.SplitValue;
 import io.waystation.spi.access.RateLimit;
 
 import org.slf4j.Logger;
@@ -20,19 +20,19 @@ import java.util.stream.Stream;
  * separated by semicolons, and their components by commas. Stateless.
  */
 public final class StoredQuotas {
-    /** The prefix of the keys that hold the text. */
+    /** The prefix of the key that holds the text. */
     public static final String PREFIX = "quota.";
 
     static final int QUOTAS_MAX = 200;
 
     private static final Logger LOG = LoggerFactory.getLogger(StoredQuotas.class);
-    private static final SplitValue TEXT = new SplitValue(PREFIX);
+    private static final String KEY = DocumentType.QUOTAS.key();
 
     private StoredQuotas() {}
 
     /** Returns the stored quotas. A damaged one is logged and omitted. */
     public static List<Quota> read(Map<String, String> shared) {
-        return Stream.of(TEXT.read(new KeyValues(0, shared, List.of())).split(";"))
+        return Stream.of(shared.getOrDefault(KEY, "").split(";"))
                 .filter(text -> !text.isEmpty())
                 .flatMap(StoredQuotas::decode)
                 .toList();
@@ -83,7 +83,7 @@ public final class StoredQuotas {
                     Reason.INVALID,
                     "A cluster can have " + QUOTAS_MAX + " quotas; delete one first");
         }
-        return write(shared, all);
+        return write(all);
     }
 
     /**
@@ -96,7 +96,7 @@ public final class StoredQuotas {
         if (all.remove(key) == null) {
             throw ManagementException.notFound("quota", key);
         }
-        return write(shared, all);
+        return write(all);
     }
 
     static Map<String, Quota> byKey(KeyValues shared) {
@@ -105,9 +105,9 @@ public final class StoredQuotas {
         return all;
     }
 
-    private static Map<String, String> write(KeyValues shared, Map<String, Quota> all) {
-        return TEXT.changes(
-                shared,
+    private static Map<String, String> write(Map<String, Quota> all) {
+        return Map.of(
+                KEY,
                 all.values().stream().map(StoredQuotas::encode).collect(Collectors.joining(";")));
     }
 

@@ -4,6 +4,7 @@ import static io.waystation.management.state.LenientJson.JSON;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 
+import io.waystation.controller.DocumentType;
 import io.waystation.controller.KeyValues;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
@@ -28,8 +29,8 @@ record RestoreRecord(
         String from,
         String coordinator,
         long startedMs) {
-    private static final String KEY = "restore";
-    private static final String FAILURE_KEY = "restore.failure";
+    private static final String KEY = DocumentType.RESTORE_STATE.key();
+    private static final String FAILURE_KEY = DocumentType.RESTORE_FAILURE.key();
     private static final int BACKUP_CHARS_MAX = 200;
     private static final RestoreRecord NONE =
             new RestoreRecord(0, "", RestoreStatus.Phase.NONE, "", 0, "", "", "", 0);
@@ -61,7 +62,7 @@ record RestoreRecord(
                 KEY,
                 JSON.valueToTree(changed).toString(),
                 FAILURE_KEY,
-                abbreviate(failure, KeyValues.VALUE_CHARS_MAX));
+                abbreviate(failure, DocumentType.RESTORE_FAILURE.charsMax()));
     }
 
     private static String abbreviate(String text, int charsMax) {

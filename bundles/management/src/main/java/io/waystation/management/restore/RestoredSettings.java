@@ -53,7 +53,8 @@ final class RestoredSettings {
     }
 
     /** Returns the key-values to import, given the current ones. */
-    Map<String, String> values(Map<String, String> current) {
+    Map<String, String> values(Map<String, String> documents) {
+        Map<String, String> current = SettingsBackup.inBackupForm(documents);
         Map<String, String> values = new TreeMap<>(keepsAccounts ? current : saved.values());
         List<String> accounts =
                 values.keySet().stream()

@@ -128,7 +128,9 @@ public final class NodeSecrets implements NodeAlarmSource {
         Map<String, String> due = maintain(view);
         if (!due.isEmpty()) {
             boolean unused =
-                    controller.change(view.stored().revision(), cipher.encrypt(view, due, true));
+                    controller.change(
+                            view.stored().revision(),
+                            cipher.encrypt(view, due, FeatureLevel.V3, true));
         } else if (!isCacheChecked && !view.keyId().isEmpty()) {
             isCacheChecked = true;
             // The management service starts on demand, and only it updates its files.

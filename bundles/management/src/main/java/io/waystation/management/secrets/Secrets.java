@@ -1,6 +1,5 @@
 package io.waystation.management.secrets;
 
-import io.waystation.controller.KeyValues;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
@@ -224,26 +223,17 @@ public final class Secrets {
                 });
     }
 
-    private static String withoutPart(String name) {
-        return name.replaceFirst(
-                name.startsWith(KeyValues.CLIENT_USER_PREFIX) ? "#\\d+$" : "\\.\\d+$", "");
-    }
-
     private static Map<String, String> removal(SecretView view) {
         Map<String, String> changes = new TreeMap<>();
         if (!view.isLocked()) {
             return changes;
         }
-        // The other parts of a split value go too, and so do the versions of the DR link's
-        // sections, so that the other site's values replace the deletion.
-        Set<String> values =
-                view.unreadable().stream().map(Secrets::withoutPart).collect(Collectors.toSet());
+        // The versions of the DR link's sections go too, so that the other site's values replace
+        // the deletion.
+        Set<String> lostEntries = view.unreadableDocuments();
         view.stored().values().keySet().stream()
                 .filter(SecretEntries::isSecret)
-                .filter(
-                        name ->
-                                values.contains(withoutPart(name))
-                                        || name.startsWith("dr-version."))
+                .filter(name -> lostEntries.contains(name) || name.startsWith("dr-version."))
                 .forEach(name -> changes.put(name, ""));
         // Otherwise every notification would try to log in without a password.
         if (changes.containsKey(Setting.MAIL_PASSWORD.key())) {

@@ -5,9 +5,11 @@ import io.waystation.controller.KeyValues;
 import io.waystation.controller.Verdict;
 import io.waystation.controller.admin.MetadataListener;
 import io.waystation.controller.admin.MetadataSource.Subscription;
+import io.waystation.controller.compat.SharedLimits;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.spi.cluster.ClusterFeatures;
+import io.waystation.spi.cluster.FeatureLevel;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -243,7 +245,7 @@ public final class KeyValueCache implements AutoCloseable {
 
     private Function<SecretView, Map<String, String>> encrypting(
             Function<KeyValues, Map<String, String>> work, boolean isShared) {
-        return seen -> cipher.encrypt(seen, work.apply(seen.plain()), isShared);
+        return seen -> cipher.encrypt(seen, work.apply(seen.plain()), FeatureLevel.V3, isShared);
     }
 
     private void change(
@@ -306,10 +308,11 @@ public final class KeyValueCache implements AutoCloseable {
             return false;
         }
         ChangeKeyValues command = current.command(random.nextLong(), changes, features);
-        KeyValues.Result result = current.apply(command);
-        if (result.verdict() == Verdict.INVALID) {
-            throw new ManagementException(Reason.INVALID, current.exceededLimit(command));
+        String exceeded = current.exceededLimit(command);
+        if (!exceeded.isEmpty()) {
+            throw new ManagementException(Reason.INVALID, exceeded);
         }
+        KeyValues.Result result = current.apply(command);
         install(result.keyValues());
         return result.verdict() == Verdict.CONFIRMED;
     }
@@ -394,14 +397,14 @@ public final class KeyValueCache implements AutoCloseable {
     private void widenColumn(KeyValues next) {
         if (isColumnWide
                 || next.values().values().stream()
-                        .allMatch(value -> value.length() <= KeyValues.VALUE_CHARS_MAX)) {
+                        .allMatch(value -> value.length() <= SharedLimits.VALUE_CHARS_MAX)) {
             return;
         }
         try {
             boolean unused =
                     database.update(
                             "alter table key_value alter column text set data type varchar("
-                                    + KeyValues.ENCRYPTED_CHARS_MAX
+                                    + SharedLimits.ENCRYPTED_CHARS_MAX
                                     + ")");
             isColumnWide = true;
         } catch (SQLException e) {

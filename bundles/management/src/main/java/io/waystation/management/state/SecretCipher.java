@@ -1,9 +1,12 @@
 package io.waystation.management.state;
 
+import io.waystation.controller.DocumentType;
 import io.waystation.controller.KeyValues;
+import io.waystation.controller.compat.DocumentParts;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.spi.WaystationException;
+import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.secret.KeyRing;
 import io.waystation.spi.secret.SecretsKey;
 
@@ -91,7 +94,12 @@ public final class SecretCipher {
     /** Decrypts successive versions of one copy of the store. Thread-safe. */
     public final class Reader implements AutoCloseable {
         private final Runnable onKeyFound;
+
+        /** The latest version, decrypted entry by entry. */
         private volatile SecretView last = SecretView.EMPTY;
+
+        /** The same version with whole documents. Guarded by this. */
+        private SecretView whole = SecretView.EMPTY;
 
         private Reader(Runnable onKeyFound) {
             this.onKeyFound = onKeyFound;
@@ -101,11 +109,12 @@ public final class SecretCipher {
         public synchronized SecretView open(KeyValues stored) {
             if (!stored.equals(last.stored()) || hasFoundKey()) {
                 last = decrypt(stored, last);
+                whole = last.withWholeDocuments();
                 if (!last.missingKeys().isEmpty()) {
                     peers.findMissing();
                 }
             }
-            return last;
+            return whole;
         }
 
         private boolean hasFoundKey() {
@@ -197,12 +206,15 @@ public final class SecretCipher {
      * A new secret removes the {@linkplain SecretFeature#marker marker} of its feature.
      *
      * @param seen the view from which the changes were computed
+     * @param level decides whether long documents are stored whole
      * @param isShared whether the changes go to the controller
      * @throws ManagementException FAILED if they affect a secret while the view is locked, or if a
      *     new key cannot be stored; INVALID if a secret is too long
      */
     public Map<String, String> encrypt(
-            SecretView seen, Map<String, String> changes, boolean isShared) {
+            SecretView seen, Map<String, String> documents, FeatureLevel level, boolean isShared) {
+        Map<String, String> changes =
+                DocumentParts.changes(seen.stored().values(), documents, level);
         List<String> secrets = changes.keySet().stream().filter(SecretEntries::isSecret).toList();
         if (!secrets.isEmpty() && seen.isLocked()) {
             throw new ManagementException(Reason.FAILED, LOCKED);
@@ -212,12 +224,11 @@ public final class SecretCipher {
         SecretsKey key = null;
         for (String name : secrets) {
             String text = changes.getOrDefault(name, "");
-            if (text.length() > KeyValues.VALUE_CHARS_MAX) {
+            int charsMax = DocumentType.of(name).charsMax();
+            if (text.length() > charsMax) {
                 throw new ManagementException(
                         Reason.INVALID,
-                        "A secret or URL must not exceed "
-                                + KeyValues.VALUE_CHARS_MAX
-                                + " characters");
+                        "A secret or URL must not exceed " + charsMax + " characters");
             }
             if (!isActive && SecretsKey.isEncrypted(text)) {
                 throw new ManagementException(
@@ -278,8 +289,8 @@ public final class SecretCipher {
                 .filter(entry -> SecretEntries.holdsSecret(entry.getKey(), entry.getValue()))
                 .filter(entry -> !SecretsKey.idIn(entry.getValue()).equals(keyId))
                 .limit(MIGRATION_ENTRIES_MAX)
-                .map(Map.Entry::getKey)
-                .forEach(name -> due.put(name, seen.plain().values().get(name)));
+                .map(entry -> DocumentParts.documentOf(entry.getKey()))
+                .forEach(name -> due.put(name, seen.plain().values().getOrDefault(name, "")));
         return due;
     }
 

@@ -1,5 +1,7 @@
 package io.waystation.management.state;
 
+import io.waystation.controller.DocumentType;
+
 import java.util.List;
 
 /** Names the entries of the shared key-value store that are encrypted at rest. Stateless. */
@@ -16,15 +18,9 @@ public final class SecretEntries {
      */
     public static final String OMITTED = "secrets.omitted";
 
-    private static final List<String> PREFIXES =
-            List.of("client-user.", "site-configuration.", "backups.schedule.", "secret.");
-
-    /** The prefixes that are followed by a name that a user has chosen. */
-    private static final List<String> NAMED = List.of("account.", "token.", "quota.");
-
-    private static final String SETTING = "setting.";
+    private static final String SETTING = DocumentType.CONSOLE_SETTING.key();
     private static final String MAIL_SERVER = "setting.MAIL_SERVER";
-    private static final String SECTION_STAMP = "dr-version.";
+    private static final String SECTION_STAMP = DocumentType.SECTION_STAMP.key();
 
     /** The stamps of the sections that hold no secrets. */
     private static final List<String> PLAIN_STAMPS =
@@ -44,6 +40,14 @@ public final class SecretEntries {
 
     /** Returns whether an entry's value is, or may contain, a secret. */
     public static boolean isSecret(String name) {
+        return switch (DocumentType.of(name).secrecy()) {
+            case PLAIN -> false;
+            case SECRET -> true;
+            case BY_KEY -> isSecretKey(name);
+        };
+    }
+
+    private static boolean isSecretKey(String name) {
         if (name.startsWith(SETTING)) {
             return name.contains("PASSWORD")
                     || name.contains("SECRET")
@@ -56,11 +60,6 @@ public final class SecretEntries {
             // that it takes the other site's values instead of replacing them.
             return !PLAIN_STAMPS.contains(name);
         }
-        for (String prefix : PREFIXES) {
-            if (name.startsWith(prefix)) {
-                return true;
-            }
-        }
-        return name.contains(".secret.") && NAMED.stream().noneMatch(name::startsWith);
+        return name.startsWith("secret.") || name.contains(".secret.");
     }
 }

@@ -1,5 +1,6 @@
 package io.waystation.management.state;
 
+import io.waystation.controller.DocumentType;
 import io.waystation.controller.KeyValues;
 
 import java.util.List;
@@ -13,7 +14,7 @@ import java.util.stream.Stream;
  */
 public enum SecretFeature {
     BACKUP_SCHEDULE("backups.schedule.", "the backup schedule"),
-    CLIENT_USERS(KeyValues.CLIENT_USER_PREFIX, "client users"),
+    CLIENT_USERS(DocumentType.CLIENT_USER.key(), "client users"),
     CLIENT_CERTIFICATES("client-certificates.secret.", "client certificates"),
     DR_LINK("site-configuration.", "the DR link"),
     WEB_HOOK("setting.WEB_HOOK", "the webhook"),

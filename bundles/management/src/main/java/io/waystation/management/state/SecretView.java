@@ -1,17 +1,19 @@
 package io.waystation.management.state;
 
 import io.waystation.controller.KeyValues;
+import io.waystation.controller.compat.DocumentParts;
 import io.waystation.spi.secret.SecretsKey;
 
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * One version of the key-value store, as it is stored and as features read it. Immutable.
  *
  * @param stored the entries with their secrets encrypted
- * @param plain the decrypted entries. While the view {@linkplain #isLocked is locked}, it has no
+ * @param plain the decrypted documents. While the view {@linkplain #isLocked is locked}, it has no
  *     secrets at all
  * @param unreadable the names of the entries that cannot be decrypted, and {@link
  *     SecretEntries#KEY_ID} if this node lacks that key
@@ -26,6 +28,26 @@ public record SecretView(
     /** Returns whether this node can neither read nor change the secrets. */
     public boolean isLocked() {
         return !unreadable.isEmpty();
+    }
+
+    SecretView withWholeDocuments() {
+        Map<String, String> whole = DocumentParts.join(plain.values());
+        return whole.size() == plain.values().size()
+                ? this
+                : new SecretView(
+                        stored,
+                        new KeyValues(plain.revision(), whole, plain.recentRequestIds()),
+                        unreadable,
+                        missingKeys);
+    }
+
+    /** Returns the names of all stored entries of the documents that cannot be decrypted. */
+    public Set<String> unreadableDocuments() {
+        Set<String> documents =
+                unreadable.stream().map(DocumentParts::documentOf).collect(Collectors.toSet());
+        return stored.values().keySet().stream()
+                .filter(name -> documents.contains(DocumentParts.documentOf(name)))
+                .collect(Collectors.toSet());
     }
 
     /** Returns the encrypted entries, together with those that recover their key. */

@@ -63,7 +63,7 @@ public final class AuditForwarding {
                                 Reason.INVALID,
                                 features.refusal(FeatureLevel.V3, "Audit forwarding"));
                     }
-                    shared.change(now -> request.resolve(SyslogTarget.in(now)).changes(now));
+                    shared.change(now -> request.resolve(SyslogTarget.in(now)).changes());
                 });
         forwarder.poll();
     }

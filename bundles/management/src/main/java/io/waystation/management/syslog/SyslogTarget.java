@@ -1,5 +1,6 @@
 package io.waystation.management.syslog;
 
+import io.waystation.controller.DocumentType;
 import io.waystation.controller.KeyValues;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
@@ -31,11 +32,11 @@ record SyslogTarget(SyslogSettings settings, String generation, String clientKey
     private record Document(SyslogSettings settings, String generation) {}
 
     private static final StoredDocument<Document> DOCUMENT =
-            new StoredDocument<>("audit-syslog.target.", Document.class);
+            new StoredDocument<>(DocumentType.SYSLOG_TARGET, Document.class);
 
     /** Separate from the settings, so that a node that cannot decrypt it still raises the alarm. */
     private static final StoredDocument<String> KEY =
-            new StoredDocument<>("audit-syslog.secret.", String.class);
+            new StoredDocument<>(DocumentType.SYSLOG_KEY, String.class);
 
     static boolean isIn(KeyValues shared) {
         return DOCUMENT.isIn(shared);
@@ -51,10 +52,10 @@ record SyslogTarget(SyslogSettings settings, String generation, String clientKey
                                         KEY.read(shared).orElse("")));
     }
 
-    Map<String, String> changes(KeyValues shared) {
+    Map<String, String> changes() {
         Map<String, String> changes =
-                new HashMap<>(DOCUMENT.changes(shared, new Document(settings, generation)));
-        changes.putAll(clientKey.isEmpty() ? KEY.removal(shared) : KEY.changes(shared, clientKey));
+                new HashMap<>(DOCUMENT.changes(new Document(settings, generation)));
+        changes.putAll(clientKey.isEmpty() ? KEY.removal() : KEY.changes(clientKey));
         return changes;
     }
 

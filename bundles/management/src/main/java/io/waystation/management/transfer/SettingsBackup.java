@@ -2,8 +2,10 @@ package io.waystation.management.transfer;
 
 import io.waystation.controller.Configuration;
 import io.waystation.controller.ControllerState;
+import io.waystation.controller.DocumentType;
 import io.waystation.controller.KeyValues;
 import io.waystation.controller.admin.ControllerView;
+import io.waystation.controller.compat.DocumentParts;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.auth.Accounts;
@@ -147,7 +149,9 @@ public final class SettingsBackup {
      */
     public Captured capture() {
         Source source = source();
-        Map<String, String> values = new TreeMap<>(store.current().values());
+        Map<String, String> values = inBackupForm(store.current().values());
+        values.keySet()
+                .removeIf(key -> DocumentType.of(key).scope() == DocumentType.Scope.OPERATION);
         values.replaceAll(Accounts::withoutLockout);
         Path file = data.resolveSibling("etc/waystation.properties");
         try {
@@ -165,6 +169,11 @@ public final class SettingsBackup {
         } catch (IOException e) {
             throw new ManagementException(Reason.FAILED, "Cannot read " + file + ": " + e, e);
         }
+    }
+
+    /** Returns a copy of documents in the form that the backups of every release have. */
+    public static Map<String, String> inBackupForm(Map<String, String> documents) {
+        return DocumentParts.split(documents);
     }
 
     private record Source(Optional<ControllerState> state, Optional<String> warning) {}

@@ -1,6 +1,7 @@
 package io.waystation.management.transfer;
 
 import io.waystation.controller.Configuration;
+import io.waystation.controller.compat.DocumentParts;
 import io.waystation.management.auth.Accounts;
 
 import java.util.Map;
@@ -28,8 +29,8 @@ enum SettingsSection {
     }
 
     /**
-     * Returns this section's values. Failed sign-in counts and lockouts are removed from accounts,
-     * because they are local to each site.
+     * Returns this section's values, in the form that every release reads. Failed sign-in counts
+     * and lockouts are removed from accounts, because they are local to each site.
      */
     Map<String, String> select(Map<String, String> all) {
         Map<String, String> selected = new TreeMap<>();
@@ -39,7 +40,7 @@ enum SettingsSection {
                         selected.put(key, Accounts.withoutLockout(key, value));
                     }
                 });
-        return selected;
+        return DocumentParts.split(selected);
     }
 
     /**
@@ -47,7 +48,8 @@ enum SettingsSection {
      */
     Map<String, String> changes(Map<String, String> current, Map<String, String> desired) {
         Map<String, String> changes = new TreeMap<>();
-        Configuration.difference(select(current), select(desired))
+        Configuration.difference(
+                        DocumentParts.join(select(current)), DocumentParts.join(select(desired)))
                 .forEach(
                         (key, change) ->
                                 changes.put(key, Objects.requireNonNullElse(change.after(), "")));

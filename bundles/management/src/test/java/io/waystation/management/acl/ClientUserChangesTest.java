@@ -2,12 +2,12 @@ package io.waystation.management.acl;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.controller.KeyValues;
 import io.waystation.controller.Verdict;
+import io.waystation.controller.compat.SharedLimits;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.spi.access.AccessRules;
@@ -99,7 +99,7 @@ final class ClientUserChangesTest {
     }
 
     @Test
-    void splitsLongPermissionListsAcrossValues() {
+    void storesLongPermissionListsUpToALimit() {
         Map<String, String> topics = new TreeMap<>();
         for (int i = 0; i < 200; i++) {
             topics.put("a-topic-with-a-rather-long-name-" + i, "SUB");
@@ -107,10 +107,10 @@ final class ClientUserChangesTest {
         ClientUser many = new ClientUser("shop", false, topics, Map.of());
         write(add(many, SECRET));
         assertEquals(List.of(many), StoredClientUsers.visibleUsers(values()));
-        int before = values().size();
+
         write(change(many, SHOP));
         assertEquals(List.of(SHOP), StoredClientUsers.visibleUsers(values()));
-        assertNotEquals(before, values().size(), "the extra parts are deleted");
+
         for (int i = 200; i < 400; i++) {
             topics.put("a-topic-with-a-rather-long-name-" + i, "SUB");
         }
@@ -192,7 +192,7 @@ final class ClientUserChangesTest {
         features = LEVEL_2;
         write(addAll(IntStream.range(0, 498).mapToObj(i -> "u" + i).toList()));
         write(add(SHOP, SECRET));
-        assertEquals(KeyValues.VALUES_MAX, values().size());
+        assertEquals(SharedLimits.VALUES_MAX, values().size());
         String refusal = shared.exceededLimit(shared.command(0, addAll(List.of("more")), features));
         assertTrue(refusal.contains("share 500 entries until the upgrade"), refusal);
         write(ClientUserChanges.remove(values(), "u0"));

@@ -12,6 +12,7 @@ import io.waystation.controller.KeyValues;
 import io.waystation.management.ManagementException;
 import io.waystation.management.state.SecretCipher;
 import io.waystation.management.state.SecretView;
+import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.secret.KeyRing;
 import io.waystation.spi.secret.SecretsKey;
 
@@ -81,7 +82,8 @@ final class LockedNodeMailTest implements SecretCipher.Peers {
 
     /** Stores the settings under one node's key, and reads them on a node that has none. */
     private SecretView locked() throws IOException {
-        Map<String, String> stored = cipher("a").encrypt(SecretView.EMPTY, settings, false);
+        Map<String, String> stored =
+                cipher("a").encrypt(SecretView.EMPTY, settings, FeatureLevel.V3, false);
         SecretView view = cipher("b").reader(() -> {}).open(new KeyValues(1, stored, List.of()));
         assertTrue(view.isLocked());
         return view;

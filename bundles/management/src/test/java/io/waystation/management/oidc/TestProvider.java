@@ -152,7 +152,7 @@ final class TestProvider implements AutoCloseable {
     }
 
     void configure(OidcSettings settings) {
-        store(StoredOidc.changes(new KeyValues(0, Map.of(), List.of()), settings));
+        store(StoredOidc.changes(settings));
     }
 
     void store(Map<String, String> values) {

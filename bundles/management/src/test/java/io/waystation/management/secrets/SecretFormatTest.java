@@ -12,6 +12,7 @@ import io.waystation.management.state.SecretCipher;
 import io.waystation.management.state.SecretEntries;
 import io.waystation.management.state.SecretView;
 import io.waystation.management.state.ValueFile;
+import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.secret.KeyRing;
 import io.waystation.spi.secret.SecretsKey;
 
@@ -72,7 +73,9 @@ final class SecretFormatTest implements SecretCipher.Peers {
         stored.put(Setting.WEB_HOOK_SECRET.key(), stored.getOrDefault(MAIL, ""));
         SecretView view = open();
         assertEquals(Map.of(SecretEntries.OMITTED, "true"), view.plain().values());
-        assertThrows(ManagementException.class, () -> cipher.encrypt(view, Map.of(MAIL, ""), true));
+        assertThrows(
+                ManagementException.class,
+                () -> cipher.encrypt(view, Map.of(MAIL, ""), FeatureLevel.V3, true));
     }
 
     @Test

@@ -79,8 +79,7 @@ final class SyslogForwarderTest {
 
     private static KeyValues settings(int port) {
         SyslogSettings receiver = new SyslogSettings(true, "127.0.0.1", port, "", "", "");
-        return new KeyValues(
-                1, new SyslogTarget(receiver, "g", "").changes(KeyValues.EMPTY), List.of());
+        return new KeyValues(1, new SyslogTarget(receiver, "g", "").changes(), List.of());
     }
 
     private static NodeReport confirming(AuditRecord record) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.controller.KeyValues;
+import io.waystation.controller.compat.SharedLimits;
 import io.waystation.management.Change;
 import io.waystation.management.service.ConsoleSynchronizer;
 import io.waystation.management.state.H2Database;
@@ -116,7 +117,7 @@ final class SettingsTransferTest {
                         FeatureLevel.V2, new ClusterId("0123456789abcdef0123456789abcdef")));
         a.store.change(
                 seen ->
-                        IntStream.rangeClosed(0, KeyValues.VALUES_MAX)
+                        IntStream.rangeClosed(0, SharedLimits.VALUES_MAX)
                                 .boxed()
                                 .collect(
                                         Collectors.toMap(i -> "client-user.u" + i, _ -> "secret")));

@@ -140,7 +140,7 @@ public final class ClusterBackupService implements AutoCloseable {
                                         "The backup schedule was modified concurrently; reload and"
                                                 + " retry");
                             }
-                            Map<String, String> changes = Schedule.STORED.changes(shared, next);
+                            Map<String, String> changes = Schedule.STORED.changes(next);
                             if (seen.filter(next::continues).isEmpty()) {
                                 changes.putAll(cancellation(shared));
                             }
@@ -157,15 +157,14 @@ public final class ClusterBackupService implements AutoCloseable {
                                 throw new ManagementException(
                                         Reason.NOT_FOUND, "The cluster has no backup schedule");
                             }
-                            Map<String, String> changes = Schedule.STORED.removal(shared);
+                            Map<String, String> changes = Schedule.STORED.removal();
                             changes.putAll(cancellation(shared));
                             return changes;
                         });
     }
 
     private Map<String, String> cancellation(KeyValues shared) {
-        return RunLedger.STORED.changes(
-                shared, RunLedger.in(shared).withNewTarget(node.clock().millis()));
+        return RunLedger.STORED.changes(RunLedger.in(shared).withNewTarget(node.clock().millis()));
     }
 
     List<StoredSeries> otherSeries() {
@@ -195,7 +194,7 @@ public final class ClusterBackupService implements AutoCloseable {
                         .change(
                                 shared ->
                                         RunLedger.STORED.changes(
-                                                shared, RunLedger.in(shared).withoutVerified()));
+                                                RunLedger.in(shared).withoutVerified()));
             }
             repository.deleteSeries(name);
         }

@@ -190,7 +190,7 @@ final class Coordinator implements AutoCloseable {
                                                     nowMs)
                                             .start(node.id(), nowMs);
                             claim.set(new Claim(schedule, next.runs().getLast()));
-                            return RunLedger.STORED.changes(shared, next);
+                            return RunLedger.STORED.changes(next);
                         });
         return Objects.requireNonNull(claim.get());
     }

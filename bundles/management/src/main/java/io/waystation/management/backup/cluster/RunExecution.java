@@ -378,7 +378,7 @@ final class RunExecution {
                                 throw replaced();
                             }
                             Map<String, String> changes =
-                                    RunLedger.STORED.changes(shared, change.apply(ledger));
+                                    RunLedger.STORED.changes(change.apply(ledger));
                             changes.putAll(otherChanges.apply(shared));
                             return changes;
                         });

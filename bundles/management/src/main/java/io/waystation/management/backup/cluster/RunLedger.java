@@ -1,5 +1,6 @@
 package io.waystation.management.backup.cluster;
 
+import io.waystation.controller.DocumentType;
 import io.waystation.controller.KeyValues;
 import io.waystation.management.backup.repository.ClusterBackup;
 import io.waystation.management.backup.repository.GroupCopy;
@@ -24,7 +25,7 @@ import java.util.concurrent.TimeUnit;
  */
 record RunLedger(List<VerifiedGroup> verified, boolean isTargetNew, List<ClusterRun> runs) {
     static final StoredDocument<RunLedger> STORED =
-            new StoredDocument<>("backups.state.", RunLedger.class);
+            new StoredDocument<>(DocumentType.BACKUP_HISTORY, RunLedger.class);
 
     private static final int RUNS_MAX = 20;
     private static final long RETRY_DELAY_MS_MAX = TimeUnit.MINUTES.toMillis(15);

@@ -1,5 +1,6 @@
 package io.waystation.management.backup.cluster;
 
+import io.waystation.controller.DocumentType;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.backup.repository.BackupTarget;
@@ -13,7 +14,7 @@ import io.waystation.management.state.StoredDocument;
  */
 record Schedule(BackupTarget target, int intervalMinutes, int keep) {
     static final StoredDocument<Schedule> STORED =
-            new StoredDocument<>("backups.schedule.", Schedule.class);
+            new StoredDocument<>(DocumentType.BACKUP_SCHEDULE, Schedule.class);
 
     private static final int INTERVAL_MINUTES_MAX = 525_600;
     private static final int KEEP_MAX = 1_000;

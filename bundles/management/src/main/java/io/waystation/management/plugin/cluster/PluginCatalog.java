@@ -1,5 +1,6 @@
 package io.waystation.management.plugin.cluster;
 
+import io.waystation.controller.DocumentType;
 import io.waystation.controller.KeyValues;
 import io.waystation.management.state.KeyValueCache;
 import io.waystation.management.state.StoredDocument;
@@ -34,7 +35,7 @@ record PluginCatalog(
     static final int PLUGINS_MAX = 32;
 
     private static final StoredDocument<PluginCatalog> STORED =
-            new StoredDocument<>("plugin-catalog.", PluginCatalog.class);
+            new StoredDocument<>(DocumentType.PLUGIN_CATALOG, PluginCatalog.class);
 
     /** A plugin, and the nodes that have yet to delete it. */
     record Removal(String name, List<String> nodes) {}
@@ -59,7 +60,7 @@ record PluginCatalog(
                     PluginCatalog current = of(shared);
                     PluginCatalog next = change.apply(current);
                     isChanged.set(!next.equals(current));
-                    return isChanged.get() ? STORED.changes(shared, next) : Map.of();
+                    return isChanged.get() ? STORED.changes(next) : Map.of();
                 });
         return isChanged.get();
     }

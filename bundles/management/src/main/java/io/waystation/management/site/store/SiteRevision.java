@@ -2,8 +2,8 @@ package io.waystation.management.site.store;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.waystation.controller.DocumentType;
 import io.waystation.controller.KeyValues;
-import io.waystation.management.state.SplitValue;
 import io.waystation.spi.Check;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
@@ -35,12 +35,11 @@ import java.util.stream.Collectors;
 public record SiteRevision(
         SiteConfiguration configuration, long changedMs, String clusterId, Set<String> fromFiles) {
     private static final int FORMAT = 1;
-    private static final SplitValue STORED = new SplitValue("site-configuration.");
+    private static final String STORED = DocumentType.SITE_CONFIGURATION.key();
 
     /** Holds the {@link #outline}, which is not encrypted. */
-    private static final SplitValue OUTLINE = new SplitValue("site-outline.");
+    private static final String OUTLINE = DocumentType.SITE_OUTLINE.key();
 
-    private static final int ENTRIES_MAX = 64;
     private static final String PROGRESS = "progress.";
 
     public SiteRevision {
@@ -104,21 +103,18 @@ public record SiteRevision(
 
     /** Returns the revision in the controller's key-value store, if it has one. */
     static Optional<SiteRevision> in(KeyValues store) {
-        String complete = STORED.read(store);
-        String text = complete.isEmpty() ? OUTLINE.read(store) : complete;
-        return text.isEmpty() ? Optional.empty() : Optional.of(decode(text));
+        return Optional.ofNullable(store.values().getOrDefault(STORED, store.values().get(OUTLINE)))
+                .map(SiteRevision::decode);
     }
 
-    /** Returns the changes that put this revision in the key-value store, split into entries. */
-    Map<String, String> changesTo(KeyValues store) {
-        Map<String, String> changes = STORED.changes(store, encode());
-        changes.putAll(OUTLINE.changes(store, outline().encode()));
-        return changes;
+    /** Returns the changes that put this revision in the key-value store. */
+    Map<String, String> changes() {
+        return Map.of(STORED, encode(), OUTLINE, outline().encode());
     }
 
     /** Returns this revision, or fails with {@code ERROR} if it is too large to be stored. */
     SiteRevision withinLimit() {
-        int charsMax = ENTRIES_MAX * KeyValues.VALUE_CHARS_MAX;
+        int charsMax = DocumentType.SITE_CONFIGURATION.charsMax();
         Check.input(
                 encode().length() <= charsMax,
                 "The site configuration exceeds %s characters. Trust fewer certificates",

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.waystation.controller.ChangeKeyValues;
 import io.waystation.controller.KeyValues;
 import io.waystation.management.backup.repository.BackupTarget;
+import io.waystation.spi.cluster.ClusterFeatures;
 
 import org.junit.jupiter.api.Test;
 
@@ -92,11 +93,12 @@ final class RunLedgerTest {
     }
 
     private static KeyValues store(KeyValues shared, RunLedger ledger) {
-        return shared.apply(
-                        new ChangeKeyValues(
-                                shared.revision() + 1,
-                                shared.revision(),
-                                RunLedger.STORED.changes(shared, ledger)))
-                .keyValues();
+        ChangeKeyValues command =
+                shared.command(
+                        shared.revision() + 1,
+                        RunLedger.STORED.changes(ledger),
+                        ClusterFeatures.latest());
+        assertEquals("", shared.exceededLimit(command));
+        return shared.apply(command).keyValues();
     }
 }
