@@ -35,6 +35,7 @@ import io.waystation.webapp.ui.security.SignInView;
 import io.waystation.webapp.ui.security.SyslogView;
 import io.waystation.webapp.ui.security.TlsView;
 import io.waystation.webapp.ui.security.UsersView;
+import io.waystation.webapp.ui.settings.EffectiveSettingsView;
 import io.waystation.webapp.ui.settings.GroupSettingsView;
 import io.waystation.webapp.ui.settings.HistoryView;
 import io.waystation.webapp.ui.settings.NodeSettingsView;
@@ -68,6 +69,7 @@ final class Views {
         LogView.class,
         NodeSettingsView.class,
         GroupSettingsView.class,
+        EffectiveSettingsView.class,
         HistoryView.class,
         BackupsView.class,
         RestoreView.class,

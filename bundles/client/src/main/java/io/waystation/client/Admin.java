@@ -112,7 +112,8 @@ public final class Admin {
      * Sends a retention command to a master and returns its retention status. Waystation only.
      *
      * @param action {@code status} to change nothing, {@code release} to free disk space by
-     *     deleting the oldest messages, or {@code resume} to end a pause of age-based retention
+     *     deleting the oldest messages, {@code confirm} to accept limits that were lowered without
+     *     a request, or {@code resume} to end a pause of age-based retention
      * @param position for {@code release}, the log position up to which messages may be deleted;
      *     pass the {@code releasePosition} value that an earlier call returned
      */

@@ -18,8 +18,8 @@ import io.waystation.spi.route.ClientNetworks;
 import io.waystation.spi.route.ClientZones;
 import io.waystation.spi.route.RouteRegistry;
 import io.waystation.spi.settings.catalog.SettingsCatalog;
+import io.waystation.spi.settings.data.DataSettings;
 import io.waystation.spi.transport.NodeTransport;
-import io.waystation.wire.body.RetryDelays;
 import io.waystation.wire.net.IoThreads;
 import io.waystation.wire.net.MemoryBudget;
 import io.waystation.wire.net.RelayKey;
@@ -72,10 +72,6 @@ public final class GatewayComponent {
 
         String cluster_secret();
 
-        int broker_message_bytesMax();
-
-        String broker_delay_levels();
-
         /** The absolute path of the data directory. */
         String data_folder();
     }
@@ -89,6 +85,7 @@ public final class GatewayComponent {
             @Reference NodeTransport transport,
             @Reference ClientAccess access,
             @Reference ClientNetworks networks,
+            @Reference DataSettings dataSettings,
             @Reference ClientProtocols protocols) {
         this.context = context;
         NodeView node =
@@ -99,8 +96,7 @@ public final class GatewayComponent {
                         new ClientZones("", networks),
                         settings.node_zone(),
                         new RelayKey(settings.cluster_secret()),
-                        settings.broker_message_bytesMax(),
-                        RetryDelays.parse(settings.broker_delay_levels()));
+                        dataSettings);
         InetAddress bind = new InetSocketAddress(settings.bind_address(), 0).getAddress();
         boolean isPortMoved =
                 !SettingsCatalog.get("nameserver.port")

@@ -46,6 +46,7 @@ final class OperatorTasksTest {
                     "broker-groups/details?name=g1",
                     "nodes/details?name=n2",
                     "configuration/groups",
+                    "configuration/effective",
                     "configuration/history",
                     "messages?topic=orders",
                     "jms/queue?name=ORDERS.IN",
@@ -54,6 +55,7 @@ final class OperatorTasksTest {
                     "welcome",
                     "restore",
                     "configuration/groups",
+                    "configuration/effective",
                     "configuration/history");
 
     @AutoClose private ConsoleCluster cluster;

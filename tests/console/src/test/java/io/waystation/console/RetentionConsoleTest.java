@@ -3,6 +3,8 @@ package io.waystation.console;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
+
 import io.waystation.client.ClientOptions;
 import io.waystation.client.Message;
 import io.waystation.client.Producer;
@@ -21,7 +23,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -87,6 +93,46 @@ final class RetentionConsoleTest {
                             .findValue("unreadDeleted")
                             .asLong());
             AuditRecords.check(test, List.of(node.home()));
+        }
+    }
+
+    @Test
+    @CarriesOut(view = "Overview", value = "CONFIRM_RETENTION")
+    void aLimitFromAReplacedFileWaitsForConfirmation(TestInfo test) throws Exception {
+        Browser.assumeInstalled();
+        try (ConsoleNode node =
+                        ConsoleNode.start("store.segment.bytes=1048576", "store.lmdb.bytes=65536");
+                Browser browser = Browser.open(node.url(), "en-US")) {
+            sendBacklog(node);
+            node.restart(() -> replaceEtc(node.home().resolve("etc")));
+            ConsoleNode.setUp(browser, node.home());
+            browser.go("/configuration/effective");
+            browser.seeText("#effective", "settings file of");
+            browser.picture("settings-in-force");
+
+            browser.go("/");
+            browser.seeText("#alarms", "wait for confirmation");
+            browser.picture("retention-held");
+            JsonNode held = node.query("retention", "show", node.brokerGroup());
+            assertEquals(0, held.findValue("unreadDeleted").asLong());
+            browser.click("#confirm-retention");
+            browser.click("#confirm");
+            browser.seeText(
+                    "#alarms", "deleted " + held.findValue("confirmUnread") + " unread messages");
+            browser.seeGone("#confirm-retention");
+            AuditRecords.check(test, List.of(node.home()));
+        }
+    }
+
+    private static void replaceEtc(Path etc) {
+        try {
+            Files.delete(etc.resolve("waystation.baseline"));
+            Files.writeString(
+                    etc.resolve("waystation.properties"),
+                    "broker.retention.bytes = 2MB\n",
+                    StandardOpenOption.APPEND);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

@@ -38,6 +38,7 @@ import io.waystation.broker.group.produce.SendWriter;
 import io.waystation.broker.group.retention.RetentionControl;
 import io.waystation.broker.group.retention.RetentionWriter;
 import io.waystation.broker.group.retention.TrimHolds;
+import io.waystation.broker.group.settings.GroupSettings;
 import io.waystation.broker.group.site.SiteGate;
 import io.waystation.broker.group.site.SiteState;
 import io.waystation.broker.group.state.Applier;
@@ -48,6 +49,7 @@ import io.waystation.broker.group.state.PendingState;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
+import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.env.NodeClock;
 import io.waystation.spi.env.NodeEnvironment;
 import io.waystation.spi.env.SerialExecutor;
@@ -84,6 +86,7 @@ public final class GroupEngine {
     private final ArrivalNotifier arrivals;
     private final TopicWriter topics;
     private final DiskGuard disk;
+    private final GroupSettings settings;
     private final SendQueue sendQueue;
     private final OffsetWriter offsets;
     private final LockWriter locks;
@@ -156,6 +159,18 @@ public final class GroupEngine {
                         this::isDiskFull,
                         this::isHandingOver);
         commands = new CommandQueue(executor, lifecycle, site, pipeline);
+        settings =
+                new GroupSettings(
+                        setup,
+                        new GroupSettings.Parts(
+                                state,
+                                store,
+                                pipeline,
+                                lifecycle::options,
+                                () ->
+                                        environment.features().isEnabled(FeatureLevel.V4)
+                                                && site.fence().peerSupports(FeatureLevel.V4)),
+                        commands);
         applier = new Applier(store, state, site.state());
         arrivals = new ArrivalNotifier(this::arrived);
         StateLimits limits = new StateLimits(state, lifecycle.alarms().ofMaster());
@@ -163,7 +178,7 @@ public final class GroupEngine {
         resets = new ResetLog(store, pipeline, offsets, environment, commands);
         topics =
                 new TopicWriter(
-                        setup.topics(),
+                        () -> settings.rules().topics(),
                         overlay,
                         pipeline,
                         offsets,
@@ -178,7 +193,7 @@ public final class GroupEngine {
                         new MessageEncoder(
                                 setup.storeHost(), setup.cluster(), pipeline::isEverySiteAtLevel3),
                         environment,
-                        setup.pending().transactions(),
+                        () -> settings.rules().pending().transactions(),
                         disk);
         sendQueue = new SendQueue(executor, commands, sends);
         jmsLog = new JmsLog(store, pipeline, disk, sends, commands);
@@ -202,7 +217,8 @@ public final class GroupEngine {
                         new RetentionWriter.Parts(
                                 state, pendingState, store, pipeline, disk, listeners.retention()),
                         setup,
-                        lifecycle,
+                        settings,
+                        lifecycle.alarms(),
                         environment,
                         commands);
         pending =
@@ -214,17 +230,18 @@ public final class GroupEngine {
                                 sends,
                                 topics,
                                 listeners.pending()),
-                        setup.pending().transactions(),
+                        () -> settings.rules().pending().transactions(),
                         retention.clockGuard(),
                         executor,
                         clock,
                         commands);
 
-        // The features are always called in this order. Sends come first, so that waiting sends get
+        // The features are always called in this order. The settings precede their users.
+        // Sends come next, so that waiting sends get
         // the pipeline capacity that a commit frees. The disk guard precedes retention and pending
         // messages, which use its measurement. Retention precedes pending messages because it
         // starts the clock guard, which transaction checks use.
-        features = new GroupFeatures(sends, locks, pops, disk, retention, pending);
+        features = new GroupFeatures(settings, sends, locks, pops, disk, retention, pending);
         new PeriodicTasks(executor, lifecycle, site, features).start();
     }
 
@@ -275,7 +292,14 @@ public final class GroupEngine {
 
     public JmsPorts jms() {
         return new JmsPorts(
-                jmsLog, setup, view, replica, alarms(), trimHolds(), retention()::isClockSuspect);
+                jmsLog,
+                setup,
+                settings::rules,
+                view,
+                replica,
+                alarms(),
+                trimHolds(),
+                retention()::isClockSuspect);
     }
 
     public StrategyBinding replication() {
@@ -306,6 +330,10 @@ public final class GroupEngine {
     /** Returns the read-only view of the committed state. */
     public GroupView view() {
         return view;
+    }
+
+    public GroupSettings settings() {
+        return settings;
     }
 
     public GroupSetup setup() {

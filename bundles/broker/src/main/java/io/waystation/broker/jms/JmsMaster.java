@@ -92,7 +92,7 @@ final class JmsMaster {
                         clock,
                         ports.isClockSuspect(),
                         new FeatureGate(environment.features(), ports.log()),
-                        setup.topics().createsTopics());
+                        () -> ports.rules().get().topics().createsTopics());
         String cluster =
                 environment.features().clusterId().map(Object::toString).orElse(setup.cluster());
         clients = new ClientRequests(store, cluster + "/" + setup.group(), wakeUp);

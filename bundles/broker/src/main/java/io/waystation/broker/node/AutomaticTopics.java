@@ -58,7 +58,7 @@ final class AutomaticTopics {
         executor.schedule(TICK_NS, this::poll);
         Map<String, TopicRoute> desired = context.routes().automaticTopics();
         boolean isEnabled =
-                context.options().topics().createsTopics() && context.replica().isMaster();
+                context.rules().topics().createsTopics() && context.replica().isMaster();
         if (!isEnabled) {
             lastSynced = Map.of();
         } else if (desired != lastSynced) {

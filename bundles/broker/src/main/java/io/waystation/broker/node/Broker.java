@@ -171,6 +171,9 @@ public final class Broker implements AutoCloseable {
                             strategies,
                             home,
                             handOver));
+            if (node.dataSettings() != null) {
+                engine.settings().follow(node.dataSettings(), this::rulesChanged);
+            }
             port.vip().open();
             executor.execute(automaticTopics::poll);
             routes.start(executor);
@@ -365,6 +368,13 @@ public final class Broker implements AutoCloseable {
                     ready == null ? "the broker is starting" : "the broker is stopping");
         } else {
             ready.handle(channel, request);
+        }
+    }
+
+    private void rulesChanged() {
+        routes.rulesChanged();
+        if (home != null) {
+            home.reportRetention();
         }
     }
 

@@ -14,6 +14,7 @@ import io.waystation.spi.replication.ReplicationStrategy;
 import io.waystation.spi.route.ClientNetworks;
 import io.waystation.spi.route.ClientZones;
 import io.waystation.spi.route.RouteRegistry;
+import io.waystation.spi.settings.data.DataSettings;
 import io.waystation.spi.site.SiteConfiguration;
 import io.waystation.spi.site.SiteConfigurations;
 import io.waystation.spi.site.SiteGroups;
@@ -109,6 +110,7 @@ public final class BrokerComponent {
             @Reference ClientAccess access,
             @Reference ClusterTopology topology,
             @Reference ClientNetworks networks,
+            @Reference DataSettings dataSettings,
             @Reference SiteConfigurations configurations) {
         site = configurations.current();
         this.context = context;
@@ -126,7 +128,8 @@ public final class BrokerComponent {
                                 transport.clock()),
                         threads,
                         () -> site,
-                        new RelayKey(secret.cluster_secret()));
+                        new RelayKey(secret.cluster_secret()),
+                        dataSettings);
         try {
             GroupLayout layout = new GroupLayout(settings, topology, transport.features());
             groups = new NodeGroups(new HostedGroups(settings, layout), node, this::ready);
@@ -134,6 +137,7 @@ public final class BrokerComponent {
             threads.close();
             throw e;
         }
+        dataSettings.observe(groups::dataSettings);
         siteChanges =
                 configurations.subscribe(
                         "the broker",

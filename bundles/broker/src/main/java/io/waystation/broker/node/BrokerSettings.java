@@ -40,33 +40,5 @@ public @interface BrokerSettings {
 
     String store_flush();
 
-    boolean broker_autoCreateTopic();
-
-    int broker_defaultQueues();
-
-    boolean broker_autoCreateGroup();
-
-    int broker_message_bytesMax();
-
-    int broker_retention_hours();
-
-    long broker_retention_bytes();
-
-    int broker_retention_diskPercent();
-
-    long broker_retention_pendingBytes();
-
-    String broker_delay_levels();
-
-    int broker_timer_daysMax();
-
-    int broker_transaction_timeoutMs();
-
-    int broker_transaction_checkIntervalMs();
-
-    int broker_transaction_checksMax();
-
-    int broker_transaction_hoursMax();
-
     String broker_vipChannel();
 }

@@ -73,6 +73,7 @@ final class ClientServices implements AutoCloseable {
                 new BrokerContext(
                         options,
                         engine.setup(),
+                        engine.settings()::rules,
                         engine.view(),
                         engine.replica(),
                         storeHost,

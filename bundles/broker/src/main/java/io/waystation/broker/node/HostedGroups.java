@@ -1,8 +1,7 @@
 package io.waystation.broker.node;
 
-import io.waystation.broker.group.config.GroupSetup;
+import io.waystation.broker.group.config.DataRules;
 import io.waystation.broker.remoting.BrokerOptions;
-import io.waystation.broker.remoting.DelayLevels;
 import io.waystation.broker.replica.PlacementStore;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
@@ -16,7 +15,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.zip.CRC32C;
 
 /**
@@ -110,28 +108,9 @@ final class HostedGroups {
                 directory().resolve(group.value()),
                 layout.initialStrategy(group),
                 replicas,
-                new GroupSetup.Topics(
-                        settings.broker_autoCreateTopic(),
-                        settings.broker_defaultQueues(),
-                        settings.broker_autoCreateGroup(),
-                        settings.broker_message_bytesMax()),
-                new GroupSetup.Retention(
-                        TimeUnit.HOURS.toMillis(settings.broker_retention_hours()),
-                        settings.broker_retention_bytes(),
-                        settings.broker_retention_diskPercent()),
-                pending(),
+                DataRules.DEFAULT.topics(),
+                DataRules.DEFAULT.retention(),
+                DataRules.DEFAULT.pending(),
                 layout.viewOf(group));
-    }
-
-    private GroupSetup.Pending pending() {
-        return new GroupSetup.Pending(
-                DelayLevels.parse(settings.broker_delay_levels()),
-                TimeUnit.DAYS.toMillis(settings.broker_timer_daysMax()),
-                settings.broker_retention_pendingBytes(),
-                new GroupSetup.Transactions(
-                        settings.broker_transaction_timeoutMs(),
-                        settings.broker_transaction_checkIntervalMs(),
-                        settings.broker_transaction_checksMax(),
-                        TimeUnit.HOURS.toMillis(settings.broker_transaction_hoursMax())));
     }
 }

@@ -10,6 +10,7 @@ import io.waystation.spi.WaystationException;
 import io.waystation.spi.env.SerialExecutor;
 import io.waystation.spi.mastership.Placement;
 import io.waystation.spi.replication.ReplicationStrategy;
+import io.waystation.spi.settings.data.DataSettings;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -140,6 +141,21 @@ final class NodeGroups implements AutoCloseable {
     /** Returns a weakly consistent view of the hosted groups, sorted by name. */
     Collection<HostedGroup> all() {
         return groups.values();
+    }
+
+    /** Returns the data settings of every replica that belongs on this node. */
+    Map<GroupName, DataSettings.ReplicaSettings> dataSettings() {
+        DataSettings.ReplicaSettings closed = new DataSettings.ReplicaSettings(Map.of(), Map.of());
+        Map<GroupName, DataSettings.ReplicaSettings> replicas = new TreeMap<>();
+        failures.keySet().forEach(name -> replicas.put(name, closed));
+        groups.forEach(
+                (name, group) ->
+                        replicas.put(
+                                name,
+                                group.engine()
+                                        .map(engine -> engine.settings().report())
+                                        .orElse(closed)));
+        return replicas;
     }
 
     /** Returns "group: reason" for each group that has stopped on this node. */

@@ -9,6 +9,7 @@ import io.waystation.spi.env.NodeEnvironment;
 import io.waystation.spi.mastership.MastershipProvider;
 import io.waystation.spi.route.ClientZones;
 import io.waystation.spi.route.RouteRegistry;
+import io.waystation.spi.settings.data.DataSettings;
 import io.waystation.spi.site.SiteConfiguration;
 import io.waystation.spi.store.GroupStoreProvider;
 import io.waystation.spi.tls.NodeTls;
@@ -19,6 +20,8 @@ import io.waystation.wire.net.RemotingOptions;
 import io.waystation.wire.net.RequestRouter;
 import io.waystation.wire.net.TlsOptions;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.function.Supplier;
 
 /**
@@ -27,6 +30,7 @@ import java.util.function.Supplier;
  * @param clientZones resolves the zone of a client; an unknown zone has an empty name
  * @param site supplies the current configuration; see {@link HostedGroup#applySite}
  * @param relayKey verifies the client addresses that gateways report
+ * @param dataSettings null if the groups keep the rules of their options
  * @param threads the shared thread pools; their creator closes them after the brokers
  */
 public record NodeServices(
@@ -39,7 +43,8 @@ public record NodeServices(
         NodeEnvironment environment,
         NodeThreads threads,
         Supplier<SiteConfiguration> site,
-        RelayKey relayKey) {
+        RelayKey relayKey,
+        @Nullable DataSettings dataSettings) {
     /** Creates the services of a node without disaster recovery. */
     public NodeServices(
             GroupStoreProvider stores,
@@ -60,7 +65,8 @@ public record NodeServices(
                 environment,
                 threads,
                 () -> SiteConfiguration.NONE,
-                new RelayKey(""));
+                new RelayKey(""),
+                null);
     }
 
     SiteSetup siteSetup(GroupName group) {

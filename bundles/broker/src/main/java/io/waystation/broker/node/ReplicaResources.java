@@ -3,6 +3,7 @@ package io.waystation.broker.node;
 import io.waystation.broker.group.GroupEngine;
 import io.waystation.broker.group.lifecycle.ReplicaView;
 import io.waystation.broker.group.lifecycle.StrategyBinding;
+import io.waystation.broker.group.settings.GroupSettings;
 import io.waystation.broker.group.site.SiteGate;
 import io.waystation.broker.remoting.BrokerOptions;
 import io.waystation.broker.replica.QuarantineDirectory;
@@ -47,6 +48,7 @@ final class ReplicaResources implements AutoCloseable {
     private final ReplicaDisks disks;
     private final ReplicaView replica;
     private final SiteGate site;
+    private final GroupSettings settings;
     private Mastership mastership = Mastership.NONE;
     private @Nullable Term termBeforeSeeding;
 
@@ -64,6 +66,7 @@ final class ReplicaResources implements AutoCloseable {
         this.log = store.log();
         this.replica = engine.replica();
         this.site = engine.site();
+        this.settings = engine.settings();
         this.options = options;
         this.controllers = node.controllers();
         this.directory =
@@ -130,7 +133,7 @@ final class ReplicaResources implements AutoCloseable {
                         options.group(),
                         directory.identity(),
                         () -> LogEnd.of(log.bounds()),
-                        options.ownOptions(strategy));
+                        options.ownOptions(strategy, settings.rules().retention()));
         return new ReplicaPorts(
                 options.replicas().options(), channel::send, mastership, quarantine(mastership));
     }
@@ -145,6 +148,11 @@ final class ReplicaResources implements AutoCloseable {
         }
         mastership.serves(term);
         servedTerm = term;
+    }
+
+    /** Reports the retention limits in force to the controller. */
+    synchronized void reportRetention() {
+        mastership.updateOwnOptions(settings.rules().retention().asMap());
     }
 
     /** Attributes the first election after the given term to the seeding of this mirror. */

@@ -104,7 +104,7 @@ public final class RoutePublisher {
         term = newTerm;
         isMaster = true;
         List<TopicRoute> topics = new ArrayList<>();
-        if (options.topics().createsTopics()) {
+        if (engine.settings().rules().topics().createsTopics()) {
             topics.add(template());
         }
         topics.add(systemTopic(Names.TRACE_TOPIC));
@@ -172,6 +172,18 @@ public final class RoutePublisher {
                         term));
     }
 
+    /** Updates the template topic after the rules for creating topics have changed. */
+    void rulesChanged() {
+        if (!isMaster) {
+            return;
+        }
+        if (engine.settings().rules().topics().createsTopics()) {
+            registry.publishTopics(options.group(), term, List.of(template()));
+        } else {
+            registry.withdrawTopics(options.group(), term, List.of(Names.TEMPLATE_TOPIC));
+        }
+    }
+
     void topics(Collection<TopicSettings> changed, Collection<TopicSettings> deleted) {
         if (!isMaster) {
             return;
@@ -191,7 +203,7 @@ public final class RoutePublisher {
      * that does not exist yet.
      */
     private TopicRoute template() {
-        int queues = options.topics().queues();
+        int queues = engine.settings().rules().topics().queues();
         return new TopicRoute(
                 Names.TEMPLATE_TOPIC,
                 queues,

@@ -2,6 +2,7 @@ package io.waystation.broker.remoting;
 
 import io.waystation.broker.acl.SeenClients;
 import io.waystation.broker.group.command.Refusal;
+import io.waystation.broker.group.config.DataRules;
 import io.waystation.broker.group.config.GroupSetup;
 import io.waystation.broker.group.format.ConsumerGroupSettings;
 import io.waystation.broker.group.format.Names;
@@ -26,6 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.nio.ByteBuffer;
+import java.util.function.Supplier;
 
 /**
  * The state and services that the request processors of one group share. It contains no write
@@ -40,6 +42,7 @@ import java.nio.ByteBuffer;
 public record BrokerContext(
         BrokerOptions options,
         GroupSetup setup,
+        Supplier<DataRules> dataRules,
         GroupView view,
         ReplicaView replica,
         HostAddress storeHost,
@@ -52,6 +55,11 @@ public record BrokerContext(
         SerialExecutor timers,
         RateLimits rateLimits) {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerContext.class);
+
+    /** Returns the data settings in force, which can change at any time. */
+    public DataRules rules() {
+        return dataRules.get();
+    }
 
     public String group() {
         return setup.group().value();
@@ -91,7 +99,7 @@ public record BrokerContext(
      */
     public TopicSettings readable(String groupName, String topicName) {
         ConsumerGroupSettings group = view().group(groupName);
-        Refusal unknown = group == null ? options.topics().refusalOfUnknown(groupName) : null;
+        Refusal unknown = group == null ? rules().topics().refusalOfUnknown(groupName) : null;
         if (unknown != null) {
             throw new WireException(Refusals.code(unknown.reason()), unknown.text());
         }

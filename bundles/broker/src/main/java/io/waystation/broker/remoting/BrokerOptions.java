@@ -117,9 +117,9 @@ public record BrokerOptions(
      *
      * @param currentStrategy the name of the strategy that the group currently uses
      */
-    public Map<String, String> ownOptions(String currentStrategy) {
+    public Map<String, String> ownOptions(String currentStrategy, Retention inForce) {
         Map<String, String> own = new TreeMap<>(replicas.options.asMap());
-        own.putAll(retention.asMap());
+        own.putAll(inForce.asMap());
         own.put(GroupOptions.STRATEGY, currentStrategy);
         return own;
     }

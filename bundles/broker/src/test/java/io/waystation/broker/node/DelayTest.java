@@ -12,8 +12,8 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.broker.group.config.DelayLevels;
 import io.waystation.broker.node.BrokerFixture.Client;
-import io.waystation.broker.remoting.DelayLevels;
 import io.waystation.spi.WaystationException;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;

@@ -72,6 +72,9 @@ final class ReplicaMastership implements Mastership {
      */
     private Map<String, String> options;
 
+    private final Map<String, String> ownOptions;
+    private Map<String, String> documentOptions = Map.of();
+
     /** The replica's callbacks if its group elects its own master, otherwise null. */
     private volatile @Nullable SelfElectedReplica selfElected;
 
@@ -128,6 +131,7 @@ final class ReplicaMastership implements Mastership {
         this.incarnation = incarnation;
         this.node = node;
         this.options = incarnation.ownOptions();
+        this.ownOptions = new TreeMap<>(options);
     }
 
     GroupName group() {
@@ -388,7 +392,7 @@ final class ReplicaMastership implements Mastership {
     }
 
     void onDesiredState(GroupWish desiredState) {
-        options = withOverrides(desiredState.options());
+        applyOptions(desiredState.options());
         isDrained =
                 desiredState.drained().contains(incarnation.node())
                         || !desiredState.members().contains(incarnation.node());
@@ -433,7 +437,7 @@ final class ReplicaMastership implements Mastership {
             yieldedAt = null;
         }
         latest = decision;
-        options = withOverrides(decision.options());
+        applyOptions(decision.options());
         pending = null;
         if (hasLeft() || listener == null) {
             return;
@@ -444,11 +448,20 @@ final class ReplicaMastership implements Mastership {
         listener.accept(decision);
     }
 
-    /** Returns the node's own options, overridden by those from the configuration document. */
-    private Map<String, String> withOverrides(Map<String, String> document) {
-        Map<String, String> all = new TreeMap<>(incarnation.ownOptions());
-        all.putAll(document);
-        return all;
+    @Override
+    public void updateOwnOptions(Map<String, String> changed) {
+        node.executor()
+                .execute(
+                        () -> {
+                            ownOptions.putAll(changed);
+                            applyOptions(documentOptions);
+                        });
+    }
+
+    private void applyOptions(Map<String, String> document) {
+        documentOptions = document;
+        options = new TreeMap<>(ownOptions);
+        options.putAll(document);
     }
 
     /**

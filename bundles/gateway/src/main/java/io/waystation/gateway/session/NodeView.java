@@ -3,7 +3,9 @@ package io.waystation.gateway.session;
 import io.waystation.spi.access.ClientAccess;
 import io.waystation.spi.route.ClientZones;
 import io.waystation.spi.route.RouteRegistry;
+import io.waystation.spi.settings.data.DataSettings;
 import io.waystation.spi.tls.NodeTls;
+import io.waystation.wire.body.RetryDelays;
 import io.waystation.wire.net.RelayKey;
 
 import java.util.List;
@@ -13,7 +15,6 @@ import java.util.List;
  *
  * @param zones resolves a client's zone; an unknown zone has an empty name
  * @param zone this node's zone
- * @param retryDelaysMs the pauses between a consumer's attempts, unless its group has its own
  */
 public record NodeView(
         RouteRegistry routes,
@@ -22,5 +23,14 @@ public record NodeView(
         ClientZones zones,
         String zone,
         RelayKey relayKey,
-        int bodyBytesMax,
-        List<Long> retryDelaysMs) {}
+        DataSettings settings) {
+
+    int bodyBytesMax() {
+        return Integer.parseInt(settings.valueInForce("broker.message.bytesMax"));
+    }
+
+    /** Returns the pauses between a consumer's attempts, unless its group has its own. */
+    List<Long> retryDelaysMs() {
+        return RetryDelays.parse(settings.valueInForce("broker.delay.levels"));
+    }
+}

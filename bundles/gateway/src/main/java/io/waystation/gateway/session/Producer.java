@@ -29,6 +29,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /** A session's sends and transactions. Confined to its connection's thread. */
@@ -41,9 +42,9 @@ final class Producer implements TopicProducer {
 
     private final Session session;
     private final MasterLinks links;
-    private final int bodyBytesMax;
+    private final IntSupplier bodyBytesMax;
 
-    Producer(Session session, MasterLinks links, int bodyBytesMax) {
+    Producer(Session session, MasterLinks links, IntSupplier bodyBytesMax) {
         this.session = session;
         this.links = links;
         this.bodyBytesMax = bodyBytesMax;
@@ -51,7 +52,7 @@ final class Producer implements TopicProducer {
 
     @Override
     public int bodyBytesMax() {
-        return bodyBytesMax;
+        return bodyBytesMax.getAsInt();
     }
 
     @Override
@@ -146,11 +147,11 @@ final class Producer implements TopicProducer {
 
         CompletableFuture<SendResult> start() {
             int length = message.body().remaining();
-            if (length > bodyBytesMax) {
+            if (length > bodyBytesMax()) {
                 throw new ProtocolException(
                         Reason.TOO_LARGE,
                         "the body has %d bytes, more than the %d allowed by broker.message.bytesMax"
-                                .formatted(length, bodyBytesMax));
+                                .formatted(length, bodyBytesMax()));
             }
             MemoryShare memory = links.caller().memory();
             long bytes = (long) SEND_BYTES + length + properties.remaining();

@@ -44,7 +44,7 @@ final class Session implements ClientSession {
         links = new MasterLinks(node, caller, identity, routes, membership);
         renewals = new Renewals(links);
         receives = new Receives(node, links, renewals);
-        producer = new Producer(this, links, node.bodyBytesMax());
+        producer = new Producer(this, links, node::bodyBytesMax);
     }
 
     @Override

@@ -35,12 +35,14 @@ public record HomeServices(
         UnaryOperator<Map<String, String>> preview = this::preview;
         Supplier<Map<String, String>> inEffect = () -> texts(running, pluginValues.get());
         Supplier<Set<String>> overridden = () -> Set.copyOf(editor.overrides().keySet());
+        Supplier<Set<String>> explicit = () -> running.sources().keySet();
         Supplier<String> refusal = editor::refusal;
         Function<UnaryOperator<String>, byte[]> supportBundle = this::supportBundle;
         register(context, UnaryOperator.class, editor, "settings");
         register(context, UnaryOperator.class, preview, "settings-preview");
         register(context, Supplier.class, inEffect, "settings-in-effect");
         register(context, Supplier.class, overridden, "settings-overridden");
+        register(context, Supplier.class, explicit, "settings-explicit");
         register(context, Supplier.class, refusal, "settings-refusal");
         register(context, Function.class, supportBundle, "support-bundle");
     }

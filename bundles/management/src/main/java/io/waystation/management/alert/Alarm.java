@@ -97,6 +97,8 @@ public record Alarm(Kind kind, String of, long value, long sinceMs, String subje
         UNREAD_EXPIRING,
         /** Time-based retention is paused after a clock jump or long downtime. */
         RETENTION_PAUSED,
+        /** Retention limits wait for confirmation; the value is the number of unread messages. */
+        RETENTION_HELD,
         /** A node's disk is almost full. */
         DISK,
         /** A consumer group's backlog has reached the alarm threshold. */

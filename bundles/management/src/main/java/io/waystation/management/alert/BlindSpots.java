@@ -28,6 +28,7 @@ record BlindSpots(List<Alarm> conditions) {
                     Kind.DISK_PRESSURE,
                     Kind.UNREAD_EXPIRING,
                     Kind.RETENTION_PAUSED,
+                    Kind.RETENTION_HELD,
                     Kind.DISK,
                     Kind.DISK_STALLED);
 

@@ -3,6 +3,7 @@ package io.waystation.management.audit;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
+import io.waystation.management.Change;
 import io.waystation.spi.access.ClientChange;
 
 import org.jspecify.annotations.Nullable;
@@ -100,7 +101,26 @@ public final class ClientAudit implements AutoCloseable {
                         "",
                         change.details(),
                         isApplied ? "done" : change.error());
-        if ((isApplied || errors.admit(change.address())) && queue.offer(entry)) {
+        enqueue(entry, isApplied || errors.admit(change.address()));
+    }
+
+    /** Queues an audit entry for a setting that was edited by hand in a node's file. */
+    public void addFileEdit(String node, Change edit) {
+        enqueue(
+                new AuditEntry(
+                        clock.millis(),
+                        "(settings file)",
+                        node,
+                        "EDIT_SETTINGS_FILE",
+                        edit.target(),
+                        edit.before(),
+                        edit.after(),
+                        "done"),
+                true);
+    }
+
+    private void enqueue(AuditEntry entry, boolean isAdmitted) {
+        if (isAdmitted && queue.offer(entry)) {
             if (isScheduled.compareAndSet(false, true)) {
                 writer.execute(this::flush);
             }

@@ -39,6 +39,7 @@ public final class ClusterConfiguration {
             Action.of("CHANGE_CONFIGURATION", Role.OPERATOR).previewedBy(Role.VIEWER);
 
     private static final String TARGET = "configuration";
+    private static final String AUTHOR_SEPARATOR = " at ";
 
     private final ActionContext context;
     private final Controller controller;
@@ -306,7 +307,12 @@ public final class ClusterConfiguration {
 
     /** Returns the author of a revision: the user and the node on which they are signed in. */
     private String author() {
-        return context.user() + " at " + node;
+        return context.user() + AUTHOR_SEPARATOR + node;
+    }
+
+    /** Returns whether a user made a revision, as opposed to a restore or the other site. */
+    public static boolean isByOperator(Revision revision) {
+        return revision.author().contains(AUTHOR_SEPARATOR);
     }
 
     /**

@@ -35,8 +35,10 @@ final class AlarmFindings {
                     "METADATA_LIMIT",
                     "METRICS_EXPOSED",
                     "QUARANTINE",
+                    "RETENTION_HELD",
                     "RETENTION_PAUSED",
                     "SECRETS_DISCARDED",
+                    "SETTING_IGNORED",
                     "SET_ASIDE",
                     "UNREAD_DELETED",
                     "UNREAD_EXPIRING");

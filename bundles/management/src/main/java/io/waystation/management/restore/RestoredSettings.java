@@ -263,6 +263,12 @@ final class RestoredSettings {
                 .map(ClusterState.Member::groupDefaults)
                 .filter(each -> !each.isEmpty())
                 .findFirst()
+                .or(
+                        () ->
+                                former.nodes().stream()
+                                        .map(ClusterState.Member::groupDefaults)
+                                        .filter(each -> !each.isEmpty())
+                                        .findFirst())
                 .orElseGet(
                         () ->
                                 saved.nodeSettings().isEmpty()
@@ -273,6 +279,10 @@ final class RestoredSettings {
     /** Notes where a standalone node's retention differs, because it has no group options. */
     void compareRetention(String group, Map<String, String> defaults) {
         Map<String, String> options = new TreeMap<>(formerDefaults(group));
+        if (!options.isEmpty() && select(options, "retention").isEmpty()) {
+            // The restored log holds the limits.
+            return;
+        }
         options.putAll(
                 new Configuration(saved.configuration(), List.of())
                         .groupOptions(new GroupName(group)));

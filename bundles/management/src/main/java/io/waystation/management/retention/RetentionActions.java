@@ -24,6 +24,9 @@ public final class RetentionActions {
     public static final Action RESUME_RETENTION =
             Action.of("RESUME_RETENTION", Role.OPERATOR).previewedBy(Role.VIEWER);
 
+    public static final Action CONFIRM_RETENTION =
+            Action.of("CONFIRM_RETENTION", Role.OPERATOR).previewedBy(Role.VIEWER);
+
     private final ActionContext context;
     private final Cluster cluster;
 
@@ -79,6 +82,16 @@ public final class RetentionActions {
     public RetentionReport resume(String group) {
         return context.apply(
                 RESUME_RETENTION, new Change(group, "", ""), () -> request(group, "resume", 0));
+    }
+
+    /** Lets limits that were lowered without a request delete unread messages. */
+    @Endpoint(
+            route = "POST /broker-groups/{name}/retention/confirm",
+            action = "CONFIRM_RETENTION",
+            summary = "Confirms retention limits that wait under the alarm RETENTION_HELD")
+    public RetentionReport confirm(String group) {
+        return context.apply(
+                CONFIRM_RETENTION, new Change(group, "", ""), () -> request(group, "confirm", 0));
     }
 
     private RetentionReport request(String group, String action, long position) {

@@ -19,6 +19,8 @@ import java.util.function.UnaryOperator;
  * @param releaseBacklogs the topics and consumer groups of those messages, as English text
  * @param resumeUnread the number of unread messages that resuming time-based retention would delete
  * @param resumeBacklogs the topics and consumer groups of those messages, as English text
+ * @param confirmUnread the number of unread messages that confirming the limits would delete
+ * @param confirmBacklogs the topics and consumer groups of those messages, as English text
  */
 public record RetentionReport(
         String group,
@@ -30,7 +32,9 @@ public record RetentionReport(
         long releaseUnread,
         String releaseBacklogs,
         long resumeUnread,
-        String resumeBacklogs) {
+        String resumeBacklogs,
+        long confirmUnread,
+        String confirmBacklogs) {
     static RetentionReport of(String group, Map<String, String> fields) {
         UnaryOperator<String> text = name -> Objects.requireNonNull(fields.get(name), name);
         ToLongFunction<String> number = name -> Long.parseLong(text.apply(name));
@@ -44,6 +48,9 @@ public record RetentionReport(
                 number.applyAsLong("releaseUnread"),
                 text.apply("releaseBacklogs"),
                 number.applyAsLong("resumeUnread"),
-                text.apply("resumeBacklogs"));
+                text.apply("resumeBacklogs"),
+                // A master of an earlier release has nothing to confirm.
+                Long.parseLong(fields.getOrDefault("confirmUnread", "0")),
+                fields.getOrDefault("confirmBacklogs", ""));
     }
 }

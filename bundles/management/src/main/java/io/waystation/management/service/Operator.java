@@ -55,6 +55,7 @@ import io.waystation.management.resilience.Resilience;
 import io.waystation.management.restore.Restores;
 import io.waystation.management.retention.RetentionActions;
 import io.waystation.management.secrets.Secrets;
+import io.waystation.management.settings.EffectiveSettings;
 import io.waystation.management.settings.GroupSettings;
 import io.waystation.management.settings.NodeSettings;
 import io.waystation.management.setup.NodeSetup;
@@ -195,6 +196,11 @@ public final class Operator {
 
     public NodeSettings nodeSettings() {
         return features.nodeSettings;
+    }
+
+    public EffectiveSettings effectiveSettings() {
+        return new EffectiveSettings(
+                nodeSettings(), groupSettings(), settings(), may(ClusterSettings.SEE_SETTINGS));
     }
 
     public GroupSettings groupSettings() {

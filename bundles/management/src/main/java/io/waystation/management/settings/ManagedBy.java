@@ -78,6 +78,11 @@ public enum ManagedBy {
         return SiteConfiguration.KEYS.contains(key) || key.startsWith("dr.tls.");
     }
 
+    /** Returns whether the value in the file is the one in force, and not just an initial one. */
+    boolean isInFile() {
+        return this == FORM || this == FILE || this == SETUP;
+    }
+
     String refusal(String key) {
         return key + " cannot be changed here: " + remedy;
     }

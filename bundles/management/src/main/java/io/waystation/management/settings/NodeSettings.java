@@ -30,6 +30,7 @@ import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -200,20 +201,21 @@ public final class NodeSettings {
     private SettingsPlan plan(List<String> selected, Edit edit) {
         List<Difference> changes = new ArrayList<>();
         List<String> restart = new ArrayList<>();
+        Set<String> effects = new LinkedHashSet<>();
         for (String node : selected) {
             Outcome outcome = call(node, SettingsAgent.CHECK, edit);
             changes.addAll(outcome.changes());
+            effects.addAll(Objects.requireNonNullElse(outcome.effects(), List.of()));
             if (outcome.needsRestart()) {
                 restart.add(node);
             }
         }
         SettingEffects rules = new SettingEffects(controller::view);
-        Set<String> effects = new LinkedHashSet<>();
+
         for (Difference change : changes) {
             effects.addAll(rules.of(change));
-            if (SettingEffects.SAME_EVERYWHERE.contains(change.key())
-                    && selected.size() < self.addresses().size()) {
-                effects.add(change.key() + " should have the same value on every node");
+            if (selected.size() < self.addresses().size()) {
+                SettingEffects.ofSomeNodes(change.key()).ifPresent(effects::add);
             }
         }
         return new SettingsPlan(changes, List.copyOf(effects), restart);
@@ -282,12 +284,19 @@ public final class NodeSettings {
         }
     }
 
+    BundleContext container() {
+        return container;
+    }
+
+    SiteConfiguration site() {
+        return Optional.ofNullable(container.getServiceReference(SiteConfigurations.class))
+                .map(container::getService)
+                .map(SiteConfigurations::current)
+                .orElse(SiteConfiguration.NONE);
+    }
+
     private Function<String, ManagedBy> policy() {
-        SiteConfiguration site =
-                Optional.ofNullable(container.getServiceReference(SiteConfigurations.class))
-                        .map(container::getService)
-                        .map(SiteConfigurations::current)
-                        .orElse(SiteConfiguration.NONE);
+        SiteConfiguration site = site();
         boolean isStandalone = self.isStandalone();
         return key -> ManagedBy.of(key, isStandalone, site.isPaired() || site.isWitness());
     }

@@ -13,7 +13,6 @@ import io.waystation.spi.settings.catalog.SettingsCatalog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Supplier;
 
 /**
@@ -25,10 +24,6 @@ import java.util.function.Supplier;
 record SettingEffects(Supplier<Optional<ControllerView>> controller) {
     private static final String MIN_IN_SYNC = "broker.minInSync";
     private static final String FLUSH = "store.flush";
-
-    /** Settings with which clients would see a change after each failover if the nodes differed. */
-    static final Set<String> SAME_EVERYWHERE =
-            Set.of("broker.autoCreateGroup", "broker.message.bytesMax", "broker.delay.levels");
 
     /**
      * Returns the consequences of one changed value.
@@ -42,6 +37,26 @@ record SettingEffects(Supplier<Optional<ControllerView>> controller) {
             controller.get().ifPresent(view -> effects.addAll(onGroups(change, view)));
         }
         return effects;
+    }
+
+    /** Returns the consequence of changing a setting on only some of the nodes. */
+    static Optional<String> ofSomeNodes(String key) {
+        return SettingsCatalog.find(key)
+                .flatMap(
+                        _ ->
+                                switch (SettingsCatalog.ownerOf(key)) {
+                                    case DATA ->
+                                            Optional.of(
+                                                    key
+                                                            + " changes on every replica of the"
+                                                            + " groups that these nodes host");
+                                    case INSTALLATION, SITE ->
+                                            Optional.of(
+                                                    key
+                                                            + " should have the same value on every"
+                                                            + " node");
+                                    case NODE -> Optional.empty();
+                                });
     }
 
     private static List<String> onGroups(Difference change, ControllerView view) {
@@ -144,7 +159,7 @@ record SettingEffects(Supplier<Optional<ControllerView>> controller) {
     }
 
     private static String deletion(String messages) {
-        return messages + " are deleted permanently after the restart, read or not";
+        return messages + " are deleted permanently when the change takes effect, read or not";
     }
 
     private static String accessWarning(String key) {

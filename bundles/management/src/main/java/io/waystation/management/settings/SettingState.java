@@ -14,6 +14,8 @@ public record SettingState(Declaration declaration, List<Value> values, List<Str
         IN_EFFECT,
         /** The saved value awaits a restart, or has not reached the replica yet. */
         PENDING,
+        /** The groups' logs hold another value, so the saved one is ignored. */
+        SUPERSEDED,
         /** A {@code -D} option sets the value, so the saved one is ignored. */
         COMMAND_LINE,
         /** The replica responds, but its strategy does not report this option. */

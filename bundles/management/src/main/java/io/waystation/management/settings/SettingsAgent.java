@@ -4,11 +4,14 @@ import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.rpc.NodeCall;
 import io.waystation.management.rpc.NodeCalls;
+import io.waystation.management.rules.DataKeys;
+import io.waystation.management.rules.NodeRules;
 import io.waystation.management.settings.NodeSettingsReport.NodeStatus;
 import io.waystation.management.settings.SettingsPlan.Difference;
 import io.waystation.management.state.LocalSettings;
 import io.waystation.spi.transport.NodeTransport;
 
+import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -21,6 +24,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -48,16 +52,21 @@ public final class SettingsAgent {
 
     record Edit(Map<String, String> changes, String user) {}
 
-    record Outcome(List<Difference> changes, boolean needsRestart) {}
+    /** The result of an edit. Its effects are null from an earlier release. */
+    record Outcome(
+            List<Difference> changes, boolean needsRestart, @Nullable List<String> effects) {}
 
     private final LocalSettings settings;
     private final String node;
+    private final NodeRules rules;
 
     @Activate
     public SettingsAgent(
             BundleContext container,
             @Reference NodeCalls calls,
-            @Reference NodeTransport transport) {
+            @Reference NodeTransport transport,
+            @Reference NodeRules rules) {
+        this.rules = rules;
         settings = new LocalSettings(container);
         node = transport.self().value();
         calls.serve(READ, _ -> read());
@@ -67,9 +76,11 @@ public final class SettingsAgent {
 
     private Snapshot read() {
         LocalSettings.Saved saved = settings.saved();
+        Map<String, String> effective = new TreeMap<>(settings.inEffect());
+        effective.putAll(rules.inForceHere());
         return new Snapshot(
                 new NodeStatus(node, saved.pending(), saved.problem(), settings.refusal()),
-                shown(settings.inEffect()),
+                shown(effective),
                 shown(saved.values()),
                 settings.overridden());
     }
@@ -84,11 +95,19 @@ public final class SettingsAgent {
         try {
             LocalSettings.Saved next = settings.preview(edit.changes);
             List<Difference> changes = differences(edit, next.values());
+            List<String> effects = immediateEffects(edit, next);
             if (isSaving && !changes.isEmpty()) {
                 Map<String, String> unused = settings.change(edit.changes);
                 LOG.info("{} saved the settings {}", edit.user, edit.changes.keySet());
             }
-            return new Outcome(changes, !next.pending().isEmpty());
+            if (isSaving) {
+                Map<String, String> requested = new TreeMap<>(next.values());
+                requested
+                        .keySet()
+                        .removeIf(key -> !DataKeys.contains(key) || !edit.changes.containsKey(key));
+                rules.request(requested, edit.user);
+            }
+            return new Outcome(changes, !next.pending().isEmpty(), effects);
         } catch (IllegalArgumentException e) {
             throw new ManagementException(Reason.INVALID, String.valueOf(e.getMessage()), e);
         } catch (UncheckedIOException e) {
@@ -97,14 +116,29 @@ public final class SettingsAgent {
         }
     }
 
+    private List<String> immediateEffects(Edit edit, LocalSettings.Saved next) {
+        Map<String, String> inForce = rules.inForceHere();
+        return edit.changes.keySet().stream()
+                .filter(key -> inForce.containsKey(key) && !next.pending().contains(key))
+                .filter(key -> !Objects.equals(inForce.get(key), next.values().get(key)))
+                .map(
+                        key ->
+                                key
+                                        + " takes effect at once, because a node has started with"
+                                        + " that value")
+                .toList();
+    }
+
     private List<Difference> differences(Edit edit, Map<String, String> next) {
         LocalSettings.Saved now = settings.saved();
         List<Difference> changes = new ArrayList<>();
+        Map<String, String> inForce = rules.inForceHere();
         for (String key : new TreeMap<>(edit.changes).keySet()) {
-            String before = now.values().getOrDefault(key, "");
+            String saved = now.values().getOrDefault(key, "");
+            String before = now.pending().contains(key) ? saved : inForce.getOrDefault(key, saved);
             String after = next.getOrDefault(key, "");
             // An edit that makes an invalid file valid is a change, whatever the value.
-            if (!before.equals(after) || !now.problem().isEmpty()) {
+            if (!before.equals(after) || !saved.equals(after) || !now.problem().isEmpty()) {
                 changes.add(
                         new Difference(
                                 node,

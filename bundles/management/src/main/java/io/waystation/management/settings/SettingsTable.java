@@ -1,6 +1,7 @@
 package io.waystation.management.settings;
 
 import io.waystation.controller.GroupRecord;
+import io.waystation.management.rules.DataKeys;
 import io.waystation.management.settings.SettingState.State;
 import io.waystation.management.settings.SettingState.Value;
 import io.waystation.management.settings.SettingsAgent.Snapshot;
@@ -12,6 +13,7 @@ import io.waystation.spi.settings.catalog.SettingsCatalog;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -65,6 +67,9 @@ record SettingsTable(
             state = State.COMMAND_LINE;
         } else if (node.status().pending().contains(key)) {
             state = State.PENDING;
+        } else if (DataKeys.contains(key)
+                && !Objects.equals(node.effective().get(key), node.saved().get(key))) {
+            state = State.SUPERSEDED;
         }
         return new Value(
                 "",

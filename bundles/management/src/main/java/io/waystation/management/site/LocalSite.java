@@ -5,6 +5,8 @@ import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.rpc.NodeCall;
 import io.waystation.management.rpc.NodeCalls;
+import io.waystation.management.rules.NodeRules;
+import io.waystation.management.rules.SiteRules;
 import io.waystation.management.state.LocalSettings;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
@@ -135,6 +137,10 @@ public record LocalSite(
 
     /** Adopts the other site's changes, and audits those that alter a setting or the key. */
     SiteLedger merge(SiteReport other) {
+        SiteRules rules = other.dataSettings();
+        if (rules != null) {
+            find(NodeRules.class).ifPresent(own -> own.fromOtherSite(rules));
+        }
         SiteConfiguration before = ledger().configuration();
         SiteLedger merged =
                 updateIfNeeded(
@@ -214,7 +220,8 @@ public record LocalSite(
                         .toList(),
                 issuers,
                 problems,
-                consoles);
+                consoles,
+                find(NodeRules.class).map(NodeRules::forOtherSite).orElse(null));
     }
 
     Optional<NodeState> state(String node, long revision) {

@@ -1,5 +1,7 @@
 package io.waystation.management.site;
 
+import io.waystation.management.rules.SiteRules;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
@@ -18,6 +20,7 @@ import java.util.Map;
  * @param issuers the certificates that verify its brokers, in PEM format; empty without TLS
  * @param problems what keeps its nodes or groups from following, one line each
  * @param consoles the URL of each reachable console, by node id; null from an earlier release
+ * @param dataSettings the data settings of its nodes; null from an earlier release
  */
 record SiteReport(
         String pairingId,
@@ -34,4 +37,5 @@ record SiteReport(
         List<String> deletedGroups,
         String issuers,
         List<String> problems,
-        @Nullable Map<String, String> consoles) {}
+        @Nullable Map<String, String> consoles,
+        @Nullable SiteRules dataSettings) {}

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -71,6 +72,13 @@ public record LocalSettings(BundleContext context) {
     /** Returns the settings in effect, including those of plugins. */
     public Map<String, String> inEffect() {
         return launcher().get("settings-in-effect");
+    }
+
+    /** Returns a new map of the settings in effect that the file or the command line sets. */
+    public Map<String, String> explicit() {
+        Map<String, String> values = new TreeMap<>(inEffect());
+        values.keySet().retainAll(launcher().<Set<String>>get("settings-explicit"));
+        return values;
     }
 
     /** Returns the keys that the command line sets, so that the file has no effect on them. */

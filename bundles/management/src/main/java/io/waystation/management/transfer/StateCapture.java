@@ -10,10 +10,13 @@ import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.rpc.NodeCall;
 import io.waystation.management.rpc.NodeCalls;
 import io.waystation.management.rpc.TokenCipher;
+import io.waystation.management.rules.NodeRules;
 import io.waystation.management.state.LocalSettings;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.cluster.ClusterId;
+import io.waystation.spi.settings.Owner;
+import io.waystation.spi.settings.catalog.SettingsCatalog;
 import io.waystation.spi.site.SiteConfiguration;
 import io.waystation.spi.site.SiteConfigurations;
 import io.waystation.spi.topology.ClusterTopology;
@@ -115,7 +118,7 @@ public final class StateCapture {
 
     private ClusterState.Member describeSelf() {
         try {
-            return member(topology.self(), GroupDefaults.of(settings.read()), NodeFiles.read(data));
+            return member(topology.self(), groupDefaults(), NodeFiles.read(data));
         } catch (IOException | IllegalArgumentException e) {
             throw new ManagementException(
                     Reason.FAILED,
@@ -125,6 +128,15 @@ public final class StateCapture {
                             + e.getMessage(),
                     e);
         }
+    }
+
+    /** Omits what the logs hold, because a restore must not override that with a file's value. */
+    private Map<String, String> groupDefaults() {
+        Map<String, String> defaults = GroupDefaults.of(settings.read());
+        if (NodeRules.in(settings.context()).filter(NodeRules::areStored).isPresent()) {
+            defaults.keySet().removeIf(option -> SettingsCatalog.ownerOf(option) == Owner.DATA);
+        }
+        return defaults;
     }
 
     private ClusterState.Member describe(NodeInfo node) {

@@ -106,6 +106,9 @@ public final class EntryKind {
      */
     public static final int OFFSET_RESET = 41;
 
+    /** The group's data settings, such as its retention limits. Requires feature level 4. */
+    public static final int DATA_SETTINGS = 42;
+
     /** A command for a Raft state machine that keeps its own log, separate from the broker's. */
     public static final int COMMAND = 62;
 

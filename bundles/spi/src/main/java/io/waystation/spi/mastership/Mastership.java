@@ -5,6 +5,7 @@ import io.waystation.spi.Term;
 
 import org.osgi.annotation.versioning.ProviderType;
 
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -156,6 +157,14 @@ public interface Mastership {
      */
     default void succeeded(Term term) {
         // The default implementation keeps no election history.
+    }
+
+    /**
+     * Replaces some of the options that the replica reports where the configuration document sets
+     * none.
+     */
+    default void updateOwnOptions(Map<String, String> changed) {
+        // The default implementation reports no options.
     }
 
     /**

@@ -1,6 +1,6 @@
 /** Declarations of settings, shared by the appliance and its plugins. */
 @Export
-@Version("0.2.0")
+@Version("0.3.0")
 @NullMarked
 package io.waystation.spi.settings;
 

@@ -199,7 +199,8 @@ final class LinkedSite implements AutoCloseable {
                                         (task, failure) -> failure.printStackTrace(), features),
                                 threads,
                                 () -> configuration,
-                                new RelayKey("")),
+                                new RelayKey(""),
+                                null),
                         endpoint -> {});
         List.of(
                         new SingleReplicationStrategy(),

@@ -138,7 +138,19 @@ final class ClusterRestoreTest {
                                     options.put(
                                             entry.path("key").asText(),
                                             entry.path("desired").asText()));
-            assertEquals("720", options.get("group.g1.retentionHours"));
+            assertEquals("", options.get("group.g1.retentionHours"), "the log holds it");
+            assertEquals(
+                    List.of("720"),
+                    admin.get("/configuration/effective")
+                            .path("settings")
+                            .valueStream()
+                            .filter(
+                                    row ->
+                                            row.path("key")
+                                                    .asText()
+                                                    .equals("broker.retention.hours"))
+                            .map(row -> row.path("value").asText())
+                            .toList());
             assertEquals("2", options.get("group.g1.minInSync"));
             assertEquals(List.of("admin", "ann"), admin.get("/users").findValuesAsText("name"));
             assertEquals("permissive", admin.get("/tls").path("mode").asText());

@@ -246,7 +246,7 @@ public final class SiteNodes implements AutoCloseable {
     }
 
     /** Waits until both sites report a complete pairing, and no change is in progress. */
-    void awaitComplete() throws Exception {
+    public void awaitComplete() throws Exception {
         for (String name : List.of("a1", "b1")) {
             await(
                     "mirroring at " + name,

@@ -82,6 +82,11 @@ public final class OverviewView extends LiveView<List<Runnable>> {
                             RetentionActions.RESUME_RETENTION,
                             "resume-retention",
                             () -> resumeRetention(group));
+            case RETENTION_HELD ->
+                    offer(
+                            RetentionActions.CONFIRM_RETENTION,
+                            "confirm-retention",
+                            () -> confirmRetention(group));
             case JMS_BACKLOG, JMS_AGE, JMS_DEAD_LETTERS ->
                     Optional.of(button("jms-open", () -> openJms(alarm.of())));
             default -> Optional.empty();
@@ -114,6 +119,21 @@ public final class OverviewView extends LiveView<List<Runnable>> {
                         inBackground(
                                 () -> retention.release(group, preview.releasePosition()),
                                 getTranslation("retention.released")));
+    }
+
+    private void confirmRetention(String group) {
+        RetentionActions retention = operator().retention();
+        RetentionReport preview = retention.status(group);
+        confirm(
+                getTranslation("retention.confirm", group),
+                getTranslation(
+                        "retention.confirm.effect",
+                        preview.confirmUnread(),
+                        preview.confirmBacklogs()),
+                () ->
+                        inBackground(
+                                () -> retention.confirm(group),
+                                getTranslation("retention.confirmed")));
     }
 
     private void resumeRetention(String group) {

@@ -13,6 +13,7 @@ final class ConfigurationTabs extends Tabs {
         setAutoselect(false);
         link(current, "nodes", NodeSettingsView.class);
         link(current, "groups", GroupSettingsView.class);
+        link(current, "effective", EffectiveSettingsView.class);
         link(current, "history", HistoryView.class);
     }
 

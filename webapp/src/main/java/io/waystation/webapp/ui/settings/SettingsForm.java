@@ -14,7 +14,6 @@ import com.vaadin.flow.component.textfield.TextField;
 import io.waystation.management.settings.Declaration;
 import io.waystation.management.settings.SettingState;
 import io.waystation.management.settings.SettingState.State;
-import io.waystation.management.settings.SettingState.Value;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.Form;
 
@@ -99,7 +98,11 @@ final class SettingsForm {
         List<String> saved =
                 state.values().stream()
                         .filter(value -> isOfGroups || value.state() != State.UNKNOWN)
-                        .map(Value::saved)
+                        .map(
+                                value ->
+                                        value.state() == State.SUPERSEDED
+                                                ? value.effective()
+                                                : value.saved())
                         .distinct()
                         .toList();
         if (saved.size() == 1) {

@@ -26,6 +26,8 @@ import java.util.function.Supplier;
  * @param cluster the cluster name that clients and tools see; stored as a property of every message
  * @param storeHost the address written into every message: IPv4 (4 bytes) or IPv6 (16), then the
  *     port as int32
+ * @param topics applies, like {@code retention} and {@code pending}, only to an engine that follows
+ *     no data settings. Features read the {@link DataRules} in force instead
  * @param disk supplies the disk usage; called on the group's executor about once a second, so it
  *     must return quickly
  */
@@ -134,6 +136,22 @@ public record GroupSetup(
          */
         public Retention diskLimitOnly() {
             return new Retention(0, 0, diskPercentMax);
+        }
+
+        /** Returns the policy that deletes only what this one and the other both would. */
+        public Retention looser(Retention other) {
+            boolean isOwnDiskLimitLooser =
+                    deletesUnreadForSpace() == other.deletesUnreadForSpace()
+                            ? diskPercentMax > other.diskPercentMax
+                            : other.deletesUnreadForSpace();
+            return new Retention(
+                    looser(ageMsMax, other.ageMsMax),
+                    looser(bytesMax, other.bytesMax),
+                    isOwnDiskLimitLooser ? diskPercentMax : other.diskPercentMax);
+        }
+
+        private static long looser(long limit, long other) {
+            return limit == 0 || other == 0 ? 0 : Math.max(limit, other);
         }
     }
 

@@ -89,6 +89,9 @@ public final class StateKeys {
     /** Key of the store time of the last record, an int64. */
     public static final byte[] LAST_TIME = {'s'};
 
+    /** Key of the data settings. Value: the body of the last {@code DATA_SETTINGS} entry. */
+    public static final byte[] DATA_SETTINGS = {'D'};
+
     /**
      * Key of the last strategy barrier, the final record written under the previous replication
      * strategy. Value: int64 position, then the body of the {@code STRATEGY} entry.
@@ -96,6 +99,20 @@ public final class StateKeys {
     public static final byte[] STRATEGY_BARRIER = {'e'};
 
     private StateKeys() {}
+
+    /** Returns whether the table has a row with the given prefix. */
+    public static boolean exists(StateTable table, byte keyPrefix) {
+        byte[] prefix = prefix(keyPrefix);
+        boolean[] isFound = {false};
+        table.scan(
+                prefix,
+                prefix,
+                (_, _) -> {
+                    isFound[0] = true;
+                    return false;
+                });
+        return isFound[0];
+    }
 
     public static byte[] prefix(byte type) {
         return new byte[] {type};

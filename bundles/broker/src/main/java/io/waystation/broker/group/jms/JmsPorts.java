@@ -1,12 +1,14 @@
 package io.waystation.broker.group.jms;
 
 import io.waystation.broker.group.alarm.GroupAlarms;
+import io.waystation.broker.group.config.DataRules;
 import io.waystation.broker.group.config.GroupSetup;
 import io.waystation.broker.group.lifecycle.ReplicaView;
 import io.waystation.broker.group.retention.TrimHolds;
 import io.waystation.broker.group.state.GroupView;
 
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * The parts of a group that the JMS service uses.
@@ -17,6 +19,7 @@ import java.util.function.BooleanSupplier;
 public record JmsPorts(
         JmsLog log,
         GroupSetup setup,
+        Supplier<DataRules> rules,
         GroupView view,
         ReplicaView replica,
         GroupAlarms alarms,

@@ -222,15 +222,11 @@ public final class ReplicaLifecycle {
     }
 
     /**
-     * Returns the effective retention policy: the node's settings, overridden by the cluster's
-     * configuration document. Until that document has been received, only the disk limit applies.
+     * Returns the group's options in the configuration document, or null until they have arrived.
      */
-    public GroupSetup.Retention retention() {
+    public @Nullable Map<String, String> options() {
         AttachedReplica current = attached;
-        Map<String, String> document = current == null ? null : current.decisions().options();
-        return document == null
-                ? setup.retention().diskLimitOnly()
-                : setup.retention().with(document);
+        return current == null ? null : current.decisions().options();
     }
 
     /** Processes the events that the strategy has queued, if any. */

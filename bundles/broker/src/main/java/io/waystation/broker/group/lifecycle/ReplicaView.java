@@ -1,12 +1,12 @@
 package io.waystation.broker.group.lifecycle;
 
 import io.waystation.broker.group.batch.BatchPipeline;
-import io.waystation.broker.group.config.GroupSetup;
 import io.waystation.broker.group.site.SiteGate;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.store.GroupStore;
 
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.LongSupplier;
 
 /**
@@ -90,14 +90,7 @@ public final class ReplicaView {
      * they have been received.
      */
     public Map<String, String> options() {
-        AttachedReplica attached = lifecycle.attached();
-        Map<String, String> options = attached == null ? null : attached.decisions().options();
-        return options == null ? Map.of() : options;
-    }
-
-    /** Returns the effective retention policy. */
-    public GroupSetup.Retention retention() {
-        return lifecycle.retention();
+        return Objects.requireNonNullElse(lifecycle.options(), Map.of());
     }
 
     /** Returns whether the controller has responded to this replica since its store was opened. */

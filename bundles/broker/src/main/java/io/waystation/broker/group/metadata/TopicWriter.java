@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Validates and writes changes to topics and consumer groups. Confined to the group's executor,
@@ -27,7 +28,7 @@ import java.util.function.Predicate;
 public final class TopicWriter implements TopicCommands {
     private static final int READ_WRITE = TopicSettings.READ | TopicSettings.WRITE;
 
-    private final GroupSetup.Topics rules;
+    private final Supplier<GroupSetup.Topics> rules;
     private final Overlay overlay;
     private final BatchPipeline pipeline;
     private final OffsetWriter offsets;
@@ -41,7 +42,7 @@ public final class TopicWriter implements TopicCommands {
      * @param mayCreateTopic returns whether a send may automatically create the named topic
      */
     public TopicWriter(
-            GroupSetup.Topics rules,
+            Supplier<GroupSetup.Topics> rules,
             Overlay overlay,
             BatchPipeline pipeline,
             OffsetWriter offsets,
@@ -136,10 +137,10 @@ public final class TopicWriter implements TopicCommands {
         if (Names.isRetry(name) || Names.isDeadLetter(name) || name.equals(Names.TRACE_TOPIC)) {
             return internal(name);
         }
-        if (!rules.createsTopics() || !mayCreateTopic.test(name)) {
+        if (!rules.get().createsTopics() || !mayCreateTopic.test(name)) {
             return null;
         }
-        int queues = Math.clamp(requestedQueues, 1, rules.queues());
+        int queues = Math.clamp(requestedQueues, 1, rules.get().queues());
         int permissions = READ_WRITE | TopicSettings.AUTOMATIC;
         return new TopicSettings(
                 name, overlay.newTopicNumber(), queues, queues, permissions, 0, false);
@@ -207,7 +208,7 @@ public final class TopicWriter implements TopicCommands {
     /** Creates a consumer group with default settings unless it exists. */
     private void doEnsureGroup(String name, Completion completion) {
         ConsumerGroupSettings existing = overlay.group(name);
-        Refusal refusal = existing == null ? rules.refusalOfUnknown(name) : null;
+        Refusal refusal = existing == null ? rules.get().refusalOfUnknown(name) : null;
         if (refusal != null) {
             completion.refused(refusal);
             return;

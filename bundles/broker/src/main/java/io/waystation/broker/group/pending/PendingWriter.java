@@ -31,6 +31,8 @@ import io.waystation.spi.log.EntryKind;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.function.Supplier;
+
 /**
  * Processes scheduled and half messages on the master: delivers and recalls scheduled messages,
  * ends transactions and issues transaction checks. A message's outcome and the entry that ends its
@@ -46,7 +48,7 @@ public final class PendingWriter implements PendingCommands, GroupFeature {
     private final BatchPipeline pipeline;
     private final SendWriter sends;
     private final TopicWriter topics;
-    private final GroupSetup.Transactions rules;
+    private final Supplier<GroupSetup.Transactions> rules;
     private final NodeClock clock;
     private final ClockGuard clockGuard;
     private final PendingListener listener;
@@ -66,7 +68,7 @@ public final class PendingWriter implements PendingCommands, GroupFeature {
 
     public PendingWriter(
             Parts parts,
-            GroupSetup.Transactions rules,
+            Supplier<GroupSetup.Transactions> rules,
             ClockGuard clockGuard,
             SerialExecutor executor,
             NodeClock clock,
@@ -265,19 +267,19 @@ public final class PendingWriter implements PendingCommands, GroupFeature {
         long nowMs = clockGuard.poll();
         long checksSoFar = state.checks(due);
         boolean isTooOld =
-                !clockGuard.isPaused() && nowMs - content.storeTimeMs() > rules.ageMsMax();
-        if (checksSoFar >= rules.checksMax() || isTooOld) {
+                !clockGuard.isPaused() && nowMs - content.storeTimeMs() > rules.get().ageMsMax();
+        if (checksSoFar >= rules.get().checksMax() || isTooOld) {
             discard(due, content);
             return content.length();
         }
         String producerGroup = message.producerGroup();
         boolean hasProducer = listener.hasProducer(producerGroup);
-        DueEntry end = new DueEntry(content.storeTimeMs() + rules.ageMsMax(), due.position());
+        DueEntry end = new DueEntry(content.storeTimeMs() + rules.get().ageMsMax(), due.position());
         if (!hasProducer && parked.add(producerGroup, end)) {
             state.halves().remove(due);
             return content.length();
         }
-        DueEntry next = new DueEntry(nowMs + rules.intervalMs(), due.position());
+        DueEntry next = new DueEntry(nowMs + rules.get().intervalMs(), due.position());
         BatchBuilder batch = pipeline.open(CHECK_LENGTH);
         long position = batch.nextPosition();
         batch.beginEntry(EntryKind.HALF_CHECK, EntryCodec.VERSION, CHECK_LENGTH)

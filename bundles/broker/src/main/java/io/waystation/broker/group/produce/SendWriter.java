@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /** Validates sends and writes their messages. Confined to the group's executor. */
@@ -39,7 +40,7 @@ public final class SendWriter implements GroupFeature {
     private final RandomGenerator random;
     private final NodeClock clock;
     private final ClusterFeatures features;
-    private final GroupSetup.Transactions transactions;
+    private final Supplier<GroupSetup.Transactions> transactions;
     private final ArrayDeque<SendCommand> held = new ArrayDeque<>();
     private final DiskGuard disk;
     private long heldBytes;
@@ -50,7 +51,7 @@ public final class SendWriter implements GroupFeature {
             TopicWriter topics,
             MessageEncoder encoder,
             NodeEnvironment environment,
-            GroupSetup.Transactions transactions,
+            Supplier<GroupSetup.Transactions> transactions,
             DiskGuard disk) {
         this.overlay = overlay;
         this.pipeline = pipeline;
@@ -209,7 +210,8 @@ public final class SendWriter implements GroupFeature {
             encoder.putPending(batch, draft, topic, draft.deliverAtMs());
             return;
         }
-        long untilCheckMs = half.immunityMs() < 0 ? transactions.timeoutMs() : half.immunityMs();
+        long untilCheckMs =
+                half.immunityMs() < 0 ? transactions.get().timeoutMs() : half.immunityMs();
         encoder.putPending(batch, draft, topic, clock.wallMs() + untilCheckMs);
         draft.setLocation(queueId, position, position);
     }

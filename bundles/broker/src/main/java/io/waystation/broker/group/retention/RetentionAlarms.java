@@ -31,6 +31,7 @@ public final class RetentionAlarms {
     private static final String UNREAD_EXPIRING = "UNREAD_EXPIRING";
     private static final String UNREAD_DELETED = "UNREAD_DELETED";
     private static final String RETENTION_PAUSED = "RETENTION_PAUSED";
+    private static final String RETENTION_HELD = "RETENTION_HELD";
     private static final long DELETED_ALARM_MS = TimeUnit.HOURS.toMillis(1);
 
     private final GroupName group;
@@ -131,6 +132,24 @@ public final class RetentionAlarms {
     /** Clears the alarm that reports a pause of age-based retention. */
     public void notPaused() {
         alarms.ofMaster().clear(RETENTION_PAUSED, "");
+    }
+
+    /** Reports that the limits would delete messages, but wait for an operator's confirmation. */
+    void held(Unread unread, boolean awaitsNodes) {
+        String cause =
+                awaitsNodes
+                        ? "Retention waits for the settings of every node of both sites. Start and"
+                                + " upgrade them"
+                        : "A lower retention limit from a settings file, a restore or the other"
+                                + " site would delete unread messages: "
+                                + unread.describe()
+                                + ". Raise the limit";
+        String message = cause + ", or run 'waystation retention confirm " + group + "'.";
+        alarms.ofMaster().raise(new ReplicaAlarm(RETENTION_HELD, "", unread.messages(), message));
+    }
+
+    void notHeld() {
+        alarms.ofMaster().clear(RETENTION_HELD, "");
     }
 
     private List<ReplicaAlarm> bySubject(

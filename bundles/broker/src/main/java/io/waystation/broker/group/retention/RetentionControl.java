@@ -61,6 +61,11 @@ public final class RetentionControl {
         dispatcher.post(() -> writer.resume(completion), completion);
     }
 
+    /** Records the operator's consent to limits that were lowered without a request. Idempotent. */
+    public void confirm(Completion completion) {
+        dispatcher.post(() -> writer.confirm(completion), completion);
+    }
+
     /**
      * Returns whether the wall clock has jumped and no operator has confirmed the new time yet.
      * Call it on the master's executor.

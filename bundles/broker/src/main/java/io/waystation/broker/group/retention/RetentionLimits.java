@@ -32,6 +32,16 @@ record RetentionLimits(
     /** Granularity of the age cutoff, which limits trims by age to one per minute. */
     private static final long AGE_STEP_MS = TimeUnit.MINUTES.toMillis(1);
 
+    RetentionLimits with(GroupSetup.Retention other) {
+        return new RetentionLimits(other, finder, disk, wallMs);
+    }
+
+    /** Returns the position before which the rules delete messages, whether read or not. */
+    long readOrNot() {
+        return Math.max(
+                Math.max(byAge(), bySize()), rules.deletesUnreadForSpace() ? byDisk() : NO_TRIM);
+    }
+
     long byAge() {
         return olderThan(rules.ageMsMax());
     }

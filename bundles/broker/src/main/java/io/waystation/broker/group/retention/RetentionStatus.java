@@ -13,6 +13,7 @@ package io.waystation.broker.group.retention;
  *     limits it
  * @param onRelease the unread messages that {@code release} would delete
  * @param onResume the unread messages that would be deleted after {@code resume}
+ * @param onConfirm the unread messages that would be deleted after {@code confirm}
  */
 public record RetentionStatus(
         int diskPercent,
@@ -21,4 +22,5 @@ public record RetentionStatus(
         long releasePosition,
         long releaseBytes,
         Unread onRelease,
-        Unread onResume) {}
+        Unread onResume,
+        Unread onConfirm) {}

@@ -2,6 +2,7 @@ package io.waystation.broker.group.retention;
 
 import static io.waystation.broker.group.retention.RetentionLimits.NO_TRIM;
 
+import io.waystation.broker.group.alarm.GroupAlarms;
 import io.waystation.broker.group.batch.BatchPipeline;
 import io.waystation.broker.group.command.CommandDispatcher;
 import io.waystation.broker.group.command.Completion;
@@ -15,8 +16,8 @@ import io.waystation.broker.group.format.RetentionCheckpoint;
 import io.waystation.broker.group.format.StateKeys;
 import io.waystation.broker.group.health.DiskGuard;
 import io.waystation.broker.group.health.DiskUsage;
-import io.waystation.broker.group.lifecycle.ReplicaLifecycle;
 import io.waystation.broker.group.retention.TrimSummary.Cause;
+import io.waystation.broker.group.settings.GroupSettings;
 import io.waystation.broker.group.state.GroupState;
 import io.waystation.broker.group.state.PendingState;
 import io.waystation.spi.WaystationException;
@@ -31,7 +32,6 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 
 /**
  * Applies the retention rules on the master: writes trims and {@linkplain RetentionCheckpoint
@@ -66,8 +66,8 @@ public final class RetentionWriter implements GroupFeature {
     private final GroupStore store;
     private final BatchPipeline pipeline;
     private final NodeEnvironment environment;
-    private final Supplier<GroupSetup.Retention> rules;
-    private final long copiedBytesMax;
+    private final GroupSettings settings;
+    private final UnconfirmedLimits unconfirmed;
     private final TrimHolds holds = new TrimHolds();
     private final UnreadScanner unread;
     private final ClockGuard clockGuard;
@@ -97,7 +97,8 @@ public final class RetentionWriter implements GroupFeature {
     public RetentionWriter(
             Parts parts,
             GroupSetup setup,
-            ReplicaLifecycle lifecycle,
+            GroupSettings settings,
+            GroupAlarms groupAlarms,
             NodeEnvironment environment,
             CommandDispatcher dispatcher) {
         this.parts = parts;
@@ -105,12 +106,13 @@ public final class RetentionWriter implements GroupFeature {
         this.store = parts.store;
         this.pipeline = parts.pipeline;
         this.environment = environment;
-        this.rules = lifecycle::retention;
-        this.copiedBytesMax = setup.pending().copiedBytesMax();
+        this.settings = settings;
         this.unread = new UnreadScanner(parts.state, store, holds::isTracked);
         this.clockGuard = new ClockGuard(environment.clock(), this::hasMessages);
         this.report = new TrimReporter(parts.listener, store, environment.clock());
-        this.alarms = new RetentionAlarms(setup.group(), lifecycle.alarms(), Names::isDeadLetter);
+        this.alarms = new RetentionAlarms(setup.group(), groupAlarms, Names::isDeadLetter);
+        this.unconfirmed =
+                new UnconfirmedLimits(settings, store, unread, alarms, environment.clock());
     }
 
     public TrimHolds holds() {
@@ -219,6 +221,13 @@ public final class RetentionWriter implements GroupFeature {
         pipeline.completeAfterCommit(completion);
     }
 
+    /** Lets limits that no operator has requested delete unread messages. */
+    void confirm(Completion completion) {
+        settings.confirm();
+        isUrgent = true;
+        pipeline.completeAfterCommit(completion);
+    }
+
     RetentionStatus status() {
         RetentionLimits limits = limits();
         long position = Math.max(limits.diskWarning(), store.status().trimmedPosition());
@@ -230,11 +239,12 @@ public final class RetentionWriter implements GroupFeature {
                 position,
                 store.finder().bytesBefore(position),
                 unread.before(position),
-                isPaused ? unread.before(limits.byAge()) : Unread.NONE);
+                isPaused ? unread.before(limits.byAge()) : Unread.NONE,
+                unconfirmed.preview(limits));
     }
 
     private RetentionLimits limits() {
-        GroupSetup.Retention current = rules.get();
+        GroupSetup.Retention current = settings.retention();
         DiskUsage own = parts.disk.poll();
         // Consider the slaves' disks only if the disk limit deletes nothing but consumed messages.
         // A full slave disk must never cause unread messages to be deleted automatically.
@@ -275,7 +285,8 @@ public final class RetentionWriter implements GroupFeature {
         if (nowNs() - nextDiskTrimNs >= 0) {
             holder = null;
         }
-        if (write(to, cause, isDiskPressure) && isDiskPressure) {
+        if (write(Math.min(to, unconfirmed.positionMax(limits)), cause, isDiskPressure)
+                && isDiskPressure) {
             nextDiskTrimNs = nowNs() + DISK_PAUSE_NS;
         }
     }
@@ -336,6 +347,7 @@ public final class RetentionWriter implements GroupFeature {
         if (limit.position() <= trimmed) {
             return NO_TRIM;
         }
+        long copiedBytesMax = settings.rules().pending().copiedBytesMax();
         long position = parts.pending.trimLimit(limit.position(), COPY_BYTES_MAX, copiedBytesMax);
         isUrgent = position > trimmed && position < limit.position();
         if (position <= trimmed) {
@@ -393,26 +405,12 @@ public final class RetentionWriter implements GroupFeature {
 
     private boolean hasMessages() {
         try {
-            return hasState(StateKeys.HALF)
-                    || hasState(JmsEntries.KEY_PREFIX)
+            return StateKeys.exists(store.state(), StateKeys.HALF)
+                    || StateKeys.exists(store.state(), JmsEntries.KEY_PREFIX)
                     || unread.hasMessages();
         } catch (WaystationException damaged) {
             return true;
         }
-    }
-
-    private boolean hasState(byte keyPrefix) {
-        byte[] prefix = StateKeys.prefix(keyPrefix);
-        boolean[] isFound = {false};
-        store.state()
-                .scan(
-                        prefix,
-                        prefix,
-                        (key, value) -> {
-                            isFound[0] = true;
-                            return false;
-                        });
-        return isFound[0];
     }
 
     private long nowNs() {

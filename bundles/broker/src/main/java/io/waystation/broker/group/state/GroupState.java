@@ -49,6 +49,7 @@ public final class GroupState {
                     EntryKind.SITE,
                     EntryKind.SITE_SYNC,
                     EntryKind.RETENTION,
+                    EntryKind.DATA_SETTINGS,
                     EntryKind.OFFSET_RESET);
 
     private final Map<String, TopicSettings> topics = new ConcurrentHashMap<>();
@@ -63,6 +64,7 @@ public final class GroupState {
     private int lastTopicNumber;
     private volatile long lastTimeMs;
     private volatile long settingsPosition;
+    private volatile byte @Nullable [] dataSettings;
     private long trimPosition = -1;
     private @Nullable StrategyBarrier barrier;
 
@@ -106,6 +108,7 @@ public final class GroupState {
         pops.load(table);
         byte[] number = table.get(StateKeys.LAST_TOPIC_NUMBER);
         lastTopicNumber = number == null ? 0 : (int) StateKeys.number(number, 0);
+        dataSettings = table.get(StateKeys.DATA_SETTINGS);
         byte[] time = table.get(StateKeys.LAST_TIME);
         lastTimeMs = time == null ? 0 : StateKeys.number(time, 0);
         byte[] end = table.get(StateKeys.STRATEGY_BARRIER);
@@ -184,6 +187,11 @@ public final class GroupState {
 
     int lastTopicNumber() {
         return lastTopicNumber;
+    }
+
+    /** Returns the encoded data settings, or null if the log has none. Thread-safe. */
+    public byte @Nullable [] dataSettings() {
+        return dataSettings;
     }
 
     public long lastTimeMs() {
@@ -269,6 +277,7 @@ public final class GroupState {
             case EntryKind.JMS_STATE -> JmsEntries.apply(entry.body(), changes);
             case EntryKind.TRIM -> trimPosition = entry.body().getLong();
             case EntryKind.RETENTION -> RetentionCheckpoint.apply(entry.body(), changes);
+            case EntryKind.DATA_SETTINGS -> applySettings(EntryCodec.bytes(entry.body()), changes);
             case EntryKind.STRATEGY -> applyStrategy(entry, changes);
             default -> {
                 // Messages and offset gaps are applied by the store.
@@ -347,6 +356,11 @@ public final class GroupState {
         if (groupOffsets.isEmpty()) {
             offsets.remove(key.group());
         }
+    }
+
+    private void applySettings(byte[] body, StateChanges changes) {
+        dataSettings = body;
+        changes.put(StateKeys.DATA_SETTINGS, body);
     }
 
     private void applyLock(ByteBuffer body, StateChanges changes) {

@@ -24,6 +24,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 
 /**
  * The registry of all JMS destinations and subscriptions. An invalid request throws an exception
@@ -36,7 +37,7 @@ public final class Catalog {
     private final FeatureGate gate;
     private final Policies policies;
     private final TopicSources sources;
-    private final boolean createsOnFirstUse;
+    private final BooleanSupplier createsOnFirstUse;
     private final NavigableMap<Long, Destination> destinations = new TreeMap<>();
     private final Map<JmsAddress, Destination> byAddress = new HashMap<>();
     private final NavigableMap<Long, Subscription> subscriptions = new TreeMap<>();
@@ -52,7 +53,7 @@ public final class Catalog {
     final Gauge temporaries = new Gauge();
 
     /** Loads the destinations and subscriptions from the stored rows. */
-    public Catalog(Rows rows, FeatureGate gate, boolean createsOnFirstUse) {
+    public Catalog(Rows rows, FeatureGate gate, BooleanSupplier createsOnFirstUse) {
         this.rows = rows;
         this.gate = gate;
         policies = new Policies(rows, gate);
@@ -107,7 +108,7 @@ public final class Catalog {
      * destination is not temporary.
      */
     public Destination use(JmsAddress address) {
-        return createsOnFirstUse && !address.isTemporary()
+        return createsOnFirstUse.getAsBoolean() && !address.isTemporary()
                 ? ensure(address, Destination.NO_OWNER)
                 : get(address);
     }

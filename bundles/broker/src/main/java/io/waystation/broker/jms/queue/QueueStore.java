@@ -27,7 +27,7 @@ public record QueueStore(
             NodeClock clock,
             BooleanSupplier isClockSuspect,
             FeatureGate gate,
-            boolean createsOnFirstUse) {
+            BooleanSupplier createsOnFirstUse) {
         Catalog catalog = new Catalog(rows, gate, createsOnFirstUse);
         Cursors cursors =
                 new Cursors(payloads, new Scans(rows, payloads, new SelectorIndex(rows), reads));

@@ -30,10 +30,11 @@ public final class RetentionProcessor {
             case "status" -> control.status(response);
             case "release" -> control.release(request.requiredLong("position"), response);
             case "resume" -> control.resume(response);
+            case "confirm" -> control.confirm(response);
             default ->
                     throw new WireException(
                             ResponseCode.INVALID_PARAMETER,
-                            "the action must be status, release or resume");
+                            "the action must be status, release, resume or confirm");
         }
     }
 
@@ -58,6 +59,8 @@ public final class RetentionProcessor {
             table.put("releaseBacklogs", status.onRelease().describe());
             table.put("resumeUnread", Long.toString(status.onResume().messages()));
             table.put("resumeBacklogs", status.onResume().describe());
+            table.put("confirmUnread", Long.toString(status.onConfirm().messages()));
+            table.put("confirmBacklogs", status.onConfirm().describe());
             channel.respond(
                     request.response(ResponseCode.SUCCESS).withBody(TextTable.encode(table)));
         }

@@ -209,12 +209,12 @@ public final class RuntimeProcessor {
         line(text, "brokerId", 0);
         line(text, "brokerIP1", context.storeHost().toSocketAddress().getHostString());
         line(text, "listenPort", context.storeHost().port());
-        line(text, "autoCreateTopicEnable", setup.topics().createsTopics());
-        line(text, "autoCreateSubscriptionGroup", setup.topics().createsGroups());
-        line(text, "defaultTopicQueueNums", setup.topics().queues());
-        line(text, "fileReservedTime", context.replica().retention().ageMsMax() / MS_PER_HOUR);
-        line(text, "diskMaxUsedSpaceRatio", setup.retention().diskPercent());
-        line(text, "maxMessageSize", setup.topics().bodyBytesMax());
+        line(text, "autoCreateTopicEnable", context.rules().topics().createsTopics());
+        line(text, "autoCreateSubscriptionGroup", context.rules().topics().createsGroups());
+        line(text, "defaultTopicQueueNums", context.rules().topics().queues());
+        line(text, "fileReservedTime", context.rules().retention().ageMsMax() / MS_PER_HOUR);
+        line(text, "diskMaxUsedSpaceRatio", context.rules().retention().diskPercent());
+        line(text, "maxMessageSize", context.rules().topics().bodyBytesMax());
         line(text, "traceTopicEnable", true);
         line(text, "enablePropertyFilter", true);
         channel.respond(

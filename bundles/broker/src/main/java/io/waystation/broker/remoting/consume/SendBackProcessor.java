@@ -120,7 +120,7 @@ public final class SendBackProcessor {
                         ? header.delayLevel()
                         : Math.clamp(
                                 (long) FIRST_LEVEL + stored.reconsumeTimes(), 1, Integer.MAX_VALUE);
-        return context.clock().wallMs() + context.setup().pending().levelMs(level);
+        return context.clock().wallMs() + context.rules().pending().levelMs(level);
     }
 
     private int retriesMax(SendBackRequestHeader header) {

@@ -151,7 +151,7 @@ public final class SendProcessor {
             RemotingChannel channel, RemotingCommand request, SendRequestHeader header) {
         String topic = header.topic();
         checkTopic(topic);
-        int bodyBytesMax = context.options().topics().bodyBytesMax();
+        int bodyBytesMax = context.rules().topics().bodyBytesMax();
         if (request.bodyLength() > bodyBytesMax) {
             throw illegal(
                     "the body has "
@@ -219,7 +219,7 @@ public final class SendProcessor {
     }
 
     private long deliverAtMs(PropertyScan scan) {
-        return DeliveryTime.of(scan, context.clock().wallMs(), context.setup().pending());
+        return DeliveryTime.of(scan, context.clock().wallMs(), context.rules().pending());
     }
 
     private PendingSend.Origin origin(

@@ -126,12 +126,14 @@ final class RetentionTest {
         aging.send("T", 0, "young");
         aging.executor.run();
         controller.decide(3, Map.of(GroupOptions.RETENTION_BYTES, "1"));
+        aging.advanceMs(1_000);
         assertEquals(
-                new GroupSetup.Retention(3_600_000, 1, 100), aging.engine.replica().retention());
+                new GroupSetup.Retention(3_600_000, 1, 100), aging.engine.settings().retention());
         aging.advanceMs(20_000);
         assertEquals(List.of(), aging.bodies("T", 0));
         controller.decide(4, Map.of());
-        assertEquals(AN_HOUR, aging.engine.replica().retention());
+        aging.advanceMs(1_000);
+        assertEquals(AN_HOUR, aging.engine.settings().retention());
     }
 
     @Test

@@ -26,6 +26,7 @@ import java.util.TreeMap;
         description = "Shows, changes and rolls back the cluster's configuration document.",
         subcommands = {
             ConfigCommand.Show.class,
+            EffectiveCommand.class,
             ConfigCommand.Set.class,
             ConfigCommand.History.class,
             ConfigCommand.Rollback.class

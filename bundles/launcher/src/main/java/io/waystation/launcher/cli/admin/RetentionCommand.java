@@ -21,7 +21,8 @@ import java.util.Map;
         subcommands = {
             RetentionCommand.Show.class,
             RetentionCommand.Release.class,
-            RetentionCommand.Resume.class
+            RetentionCommand.Resume.class,
+            RetentionCommand.Confirm.class
         })
 public final class RetentionCommand extends CommandGroup {
     private static final String[] COLUMNS = {
@@ -80,6 +81,29 @@ public final class RetentionCommand extends CommandGroup {
                         COLUMNS);
             } else {
                 printOne(preview, "group", "releaseBytes", "releaseUnread", "releaseBacklogs");
+            }
+        }
+    }
+
+    @Command(
+            name = "confirm",
+            description = {
+                "Confirms limits that a settings file, a restore or the other site has lowered.",
+                "Messages beyond them are then deleted, read or not."
+            })
+    static final class Confirm extends ConsoleCommand {
+        @Parameters(paramLabel = "GROUP", description = "Broker group.")
+        private String group = "";
+
+        @ArgGroup(multiplicity = "1")
+        private Consent consent = new Consent();
+
+        @Override
+        public void run(ApiClient client) {
+            if (consent.yes) {
+                printOne(client.post(path(group) + "/confirm", Map.of()), COLUMNS);
+            } else {
+                printOne(client.get(path(group)), "group", "confirmUnread", "confirmBacklogs");
             }
         }
     }

@@ -28,16 +28,15 @@ final class MessagingSettings {
                             new Flag(),
                             true,
                             "Whether the first consumer of an unknown consumer group creates it. If"
-                                + " false, the group receives no messages until it is created. Use"
-                                + " the same value on every node."),
+                                + " false, the group receives no messages until it is created."),
                     Setting.node(
                             "broker.message.bytesMax",
                             new Whole(1024, MessageLimits.BODY_BYTES_MAX),
                             MessageLimits.BODY_BYTES_DEFAULT,
                             "Maximum size of a message body, or of a batch, after the client's"
-                                + " compression. Use the same value on every node, and raise the"
-                                + " producers' own limit too. More than 4 MiB requires feature"
-                                + " level 2."),
+                                    + " compression. Raise the"
+                                    + " producers' own limit too. More than 4 MiB requires feature"
+                                    + " level 2."),
                     Setting.node(
                             "broker.delay.levels",
                             new Times(),

@@ -1,4 +1,4 @@
-package io.waystation.broker.remoting;
+package io.waystation.broker.group.config;
 
 import io.waystation.spi.Check;
 

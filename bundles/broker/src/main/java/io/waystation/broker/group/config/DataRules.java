@@ -1,0 +1,58 @@
+package io.waystation.broker.group.config;
+
+import io.waystation.spi.settings.catalog.SettingsCatalog;
+
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/** The data settings of a group in typed form. Immutable. */
+public record DataRules(
+        GroupSetup.Topics topics, GroupSetup.Retention retention, GroupSetup.Pending pending) {
+
+    /** The rules of a node without settings. */
+    public static final DataRules DEFAULT = of(Map.of());
+
+    /**
+     * Parses data settings and group options. A missing setting has its default.
+     *
+     * @throws IllegalArgumentException if a value is invalid
+     */
+    public static DataRules of(Map<String, String> texts) {
+        Values values = new Values(texts);
+        return new DataRules(
+                new GroupSetup.Topics(
+                        values.flag("broker.autoCreateTopic"),
+                        (int) values.number("broker.defaultQueues"),
+                        values.flag("broker.autoCreateGroup"),
+                        (int) values.number("broker.message.bytesMax")),
+                new GroupSetup.Retention(
+                                TimeUnit.HOURS.toMillis(values.number("broker.retention.hours")),
+                                values.number("broker.retention.bytes"),
+                                (int) values.number("broker.retention.diskPercent"))
+                        .with(texts),
+                new GroupSetup.Pending(
+                        DelayLevels.parse(values.get("broker.delay.levels").toString()),
+                        TimeUnit.DAYS.toMillis(values.number("broker.timer.daysMax")),
+                        values.number("broker.retention.pendingBytes"),
+                        new GroupSetup.Transactions(
+                                values.number("broker.transaction.timeoutMs"),
+                                values.number("broker.transaction.checkIntervalMs"),
+                                (int) values.number("broker.transaction.checksMax"),
+                                TimeUnit.HOURS.toMillis(
+                                        values.number("broker.transaction.hoursMax")))));
+    }
+
+    private record Values(Map<String, String> texts) {
+        Object get(String key) {
+            return SettingsCatalog.get(key).valueIn(texts);
+        }
+
+        long number(String key) {
+            return (Long) get(key);
+        }
+
+        boolean flag(String key) {
+            return (Boolean) get(key);
+        }
+    }
+}

@@ -1,0 +1,73 @@
+package io.waystation.broker.group.retention;
+
+import io.waystation.broker.group.settings.GroupSettings;
+import io.waystation.broker.group.settings.LimitHold;
+import io.waystation.spi.env.NodeClock;
+import io.waystation.spi.store.GroupStore;
+
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Keeps retention within a {@link LimitHold}, and reports what it withholds. Used on the group's
+ * executor.
+ */
+final class UnconfirmedLimits {
+    /** Nodes are missing during every upgrade, so only a longer wait raises the alarm. */
+    private static final long QUIET_WAIT_NS = TimeUnit.HOURS.toNanos(1);
+
+    private final GroupSettings settings;
+    private final GroupStore store;
+    private final UnreadScanner unread;
+    private final RetentionAlarms alarms;
+    private final NodeClock clock;
+    private long quietUntilNs;
+
+    UnconfirmedLimits(
+            GroupSettings settings,
+            GroupStore store,
+            UnreadScanner unread,
+            RetentionAlarms alarms,
+            NodeClock clock) {
+        this.settings = settings;
+        this.store = store;
+        this.unread = unread;
+        this.alarms = alarms;
+        this.clock = clock;
+        quietUntilNs = clock.monotonicNs() + QUIET_WAIT_NS;
+    }
+
+    /** Returns the position up to which the limits may delete messages, and updates the alarm. */
+    long positionMax(RetentionLimits limits) {
+        LimitHold hold = settings.hold().orElse(null);
+        long allowed = hold == null ? Long.MAX_VALUE : allowed(hold, limits);
+        boolean awaitsNodes = hold != null && hold.awaitsNodes();
+        if (!awaitsNodes) {
+            quietUntilNs = clock.monotonicNs() + QUIET_WAIT_NS;
+        }
+        boolean isQuiet = awaitsNodes && clock.monotonicNs() - quietUntilNs < 0;
+        if (hold != null
+                && !isQuiet
+                && limits.readOrNot() > Math.max(allowed, store.status().trimmedPosition())) {
+            alarms.held(preview(limits), awaitsNodes);
+        } else {
+            alarms.notHeld();
+        }
+        return allowed;
+    }
+
+    /** Returns the unread messages that the limits delete once they are confirmed. */
+    Unread preview(RetentionLimits limits) {
+        return settings.hold().isPresent() ? unread.before(limits.readOrNot()) : Unread.NONE;
+    }
+
+    private long allowed(LimitHold hold, RetentionLimits limits) {
+        RetentionLimits held = limits.with(hold.limits());
+        long firstUnread = unread.firstPosition(hold.position());
+        if (hold.awaitsNodes()) {
+            return Math.max(held.readOrNot(), Math.min(firstUnread, limits.byDisk()));
+        }
+        return firstUnread < hold.position()
+                ? Math.max(held.readOrNot(), firstUnread)
+                : Long.MAX_VALUE;
+    }
+}

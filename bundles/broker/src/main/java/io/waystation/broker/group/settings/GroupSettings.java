@@ -1,0 +1,256 @@
+package io.waystation.broker.group.settings;
+
+import io.waystation.broker.group.batch.BatchPipeline;
+import io.waystation.broker.group.command.CommandDispatcher;
+import io.waystation.broker.group.command.Completion;
+import io.waystation.broker.group.command.Refusal;
+import io.waystation.broker.group.config.DataRules;
+import io.waystation.broker.group.config.GroupSetup;
+import io.waystation.broker.group.config.GroupSetup.Retention;
+import io.waystation.broker.group.feature.GroupFeature;
+import io.waystation.broker.group.format.EntryCodec;
+import io.waystation.broker.group.format.JmsEntries;
+import io.waystation.broker.group.format.StateKeys;
+import io.waystation.broker.group.state.GroupState;
+import io.waystation.spi.log.BatchBuilder;
+import io.waystation.spi.log.EntryKind;
+import io.waystation.spi.settings.data.DataSetting;
+import io.waystation.spi.settings.data.DataSettings;
+import io.waystation.spi.store.GroupStore;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/**
+ * The data settings in force on one replica. The master adopts the changes that {@link
+ * DataSettings} proposes, and writes them to the log; the other replicas follow the log. Until the
+ * log can hold them, every replica derives them from the settings files. Confined to the group's
+ * executor, except where noted.
+ */
+public final class GroupSettings implements GroupFeature {
+    private static final Logger LOG = LoggerFactory.getLogger(GroupSettings.class);
+
+    /** The limits that are safe whatever a node's file says. */
+    private static final Retention SAFE = new Retention(0, 0, Retention.CONSUMED_ONLY);
+
+    private final GroupSetup setup;
+    private final Parts parts;
+    private final CommandDispatcher dispatcher;
+    private volatile @Nullable DataSettings source;
+    private volatile Runnable listener = () -> {};
+    private volatile DataRules rules;
+    private volatile StoredSettings inForce = new StoredSettings(Map.of());
+    private @Nullable Map<String, String> options;
+    private @Nullable StoredSettings uncommitted;
+    private boolean isWriter;
+    private boolean isNew;
+    private boolean awaitsNodes;
+
+    /** The values that an operator has confirmed while the log had none. */
+    private Map<String, DataSetting> confirmed = Map.of();
+
+    /**
+     * The components of the group that the settings depend on.
+     *
+     * @param options supplies the group's options, or null until the controller has sent them
+     * @param isAtLevel4 returns whether both sites can read a {@code DATA_SETTINGS} entry
+     */
+    public record Parts(
+            GroupState state,
+            GroupStore store,
+            BatchPipeline pipeline,
+            Supplier<@Nullable Map<String, String>> options,
+            BooleanSupplier isAtLevel4) {}
+
+    public GroupSettings(GroupSetup setup, Parts parts, CommandDispatcher dispatcher) {
+        this.setup = setup;
+        this.parts = parts;
+        this.dispatcher = dispatcher;
+        rules = new DataRules(setup.topics(), setup.retention(), setup.pending());
+    }
+
+    /**
+     * Replaces the fixed rules of the {@link GroupSetup}. Thread-safe; call it before a strategy is
+     * attached.
+     *
+     * @param onChange called on the group's executor after the rules have changed
+     */
+    public void follow(DataSettings settings, Runnable onChange) {
+        use(
+                stored().orElseGet(
+                                () ->
+                                        new StoredSettings(
+                                                settings.seed(setup.group(), false).values())));
+        listener = onChange;
+        source = settings;
+    }
+
+    /** Returns the rules in force. Thread-safe. */
+    public DataRules rules() {
+        return rules;
+    }
+
+    /** Returns the values in force and those in the log. Thread-safe. */
+    public DataSettings.ReplicaSettings report() {
+        return new DataSettings.ReplicaSettings(
+                inForce.values(), stored().map(StoredSettings::values).orElse(Map.of()));
+    }
+
+    /** Returns the limits to enforce. Options that are still unknown may raise the age and size. */
+    public Retention retention() {
+        return options == null ? rules.retention().diskLimitOnly() : rules.retention();
+    }
+
+    /** Returns what protects messages from {@link #retention}, if anything does. */
+    public Optional<LimitHold> hold() {
+        if (awaitsNodes) {
+            Retention safe = SAFE.with(Objects.requireNonNullElse(options, Map.of()));
+            return Optional.of(new LimitHold(safe.looser(retention()), Long.MAX_VALUE, true));
+        }
+        return inForce.heldPosition() > parts.store.status().trimmedPosition()
+                ? Optional.of(
+                        new LimitHold(
+                                inForce.heldLimits().looser(retention()),
+                                inForce.heldPosition(),
+                                false))
+                : Optional.empty();
+    }
+
+    /** Ends the {@link #hold}. Call it within a command. */
+    public void confirm() {
+        if (latest().isEmpty()) {
+            confirmed = inForce.values();
+        } else if (hold().isPresent()) {
+            write(new StoredSettings(inForce.values()));
+        }
+        tick();
+    }
+
+    @Override
+    public void start() {
+        isWriter = true;
+        isNew =
+                parts.state.topics().isEmpty()
+                        && !StateKeys.exists(parts.store.state(), JmsEntries.KEY_PREFIX);
+        if (refresh()) {
+            write(inForce);
+        }
+    }
+
+    @Override
+    public void stop(Refusal refusal) {
+        isWriter = false;
+        isNew = false;
+    }
+
+    @Override
+    public void tick() {
+        if (refresh()) {
+            dispatcher.run(() -> write(inForce), refusal -> {});
+        }
+    }
+
+    /** Updates the rules in force, and returns whether they should be written to the log. */
+    private boolean refresh() {
+        options = parts.options.get();
+        Map<String, String> known = Objects.requireNonNullElse(options, Map.of());
+        DataSettings settings = source;
+        if (settings == null) {
+            rules = new DataRules(setup.topics(), setup.retention().with(known), setup.pending());
+            return false;
+        }
+        StoredSettings logged = latest().orElse(null);
+        if (logged == null) {
+            seed(settings, known);
+            return isWriter && !awaitsNodes && options != null && parts.isAtLevel4.getAsBoolean();
+        }
+        awaitsNodes = false;
+        use(isWriter ? updated(logged, settings) : logged);
+        return !inForce.equals(logged);
+    }
+
+    private void seed(DataSettings settings, Map<String, String> document) {
+        DataSettings.Seed seed = settings.seed(setup.group(), isNew);
+        StoredSettings initial =
+                new SettingsUpdate(new StoredSettings(seed.values()), Map.of())
+                        .followOptions(document)
+                        .finish(0, 0);
+        StoredSettings next = updated(initial, settings);
+        boolean isConfirmed = next.values().equals(confirmed);
+        awaitsNodes = !seed.isComplete() && !isConfirmed;
+        use(isConfirmed ? new StoredSettings(next.values()) : next);
+    }
+
+    private StoredSettings updated(StoredSettings current, DataSettings settings) {
+        SettingsUpdate update = new SettingsUpdate(current, settings.changes(setup.group()));
+        if (!settings.hasGroupOptions()) {
+            update.dropHidingOptions();
+        } else if (options != null) {
+            update = update.followOptions(options);
+        }
+        return update.finish(
+                parts.store.status().trimmedPosition(), parts.store.log().bounds().endPosition());
+    }
+
+    private void use(StoredSettings next) {
+        Map<String, DataSetting> before = inForce.values();
+        inForce = next;
+        if (next.values().equals(before)) {
+            return;
+        }
+        next.values()
+                .forEach(
+                        (key, setting) -> {
+                            DataSetting old = before.get(key);
+                            if (old != null && !old.value().equals(setting.value())) {
+                                LOG.info(
+                                        "Group {}: {} changed from '{}' to '{}' ({})",
+                                        setup.group(),
+                                        key,
+                                        old.value(),
+                                        setting.value(),
+                                        setting.origin());
+                            }
+                        });
+        rules = next.rules();
+        listener.run();
+    }
+
+    private Optional<StoredSettings> latest() {
+        return Optional.ofNullable(uncommitted).or(this::stored);
+    }
+
+    private Optional<StoredSettings> stored() {
+        return Optional.ofNullable(parts.state.dataSettings()).map(StoredSettings::decode);
+    }
+
+    /** Appends an entry. If it is refused, the next tick derives it again. */
+    private void write(StoredSettings next) {
+        byte[] body = next.encode();
+        BatchBuilder batch = parts.pipeline.open(body.length);
+        batch.beginEntry(EntryKind.DATA_SETTINGS, EntryCodec.VERSION, body.length).put(body);
+        batch.endEntry();
+        uncommitted = next;
+        parts.pipeline.completeAfterCommit(
+                new Completion() {
+                    @Override
+                    public void committed() {
+                        if (next.equals(uncommitted)) {
+                            uncommitted = null;
+                        }
+                    }
+
+                    @Override
+                    public void refused(Refusal refusal) {
+                        uncommitted = null;
+                    }
+                });
+    }
+}

@@ -1,0 +1,201 @@
+package io.waystation.broker.group.settings;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.waystation.broker.group.GroupFixture;
+import io.waystation.broker.group.config.GroupSetup.Retention;
+import io.waystation.broker.memory.MemoryGroupStore;
+import io.waystation.spi.GroupName;
+import io.waystation.spi.cluster.FeatureLevel;
+import io.waystation.spi.replication.GroupOptions;
+import io.waystation.spi.settings.data.DataSetting;
+import io.waystation.spi.settings.data.DataSettings;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+
+final class GroupSettingsTest {
+    private static final String HOURS = "broker.retention.hours";
+    private static final String BYTES = "broker.retention.bytes";
+    private static final long HOUR_MS = 3_600_000;
+
+    private Proposals node = new Proposals("3");
+    private GroupFixture group;
+
+    /** What one node proposes. */
+    private static final class Proposals implements DataSettings {
+        final Map<String, DataSetting> changes = new HashMap<>();
+        final String hours;
+        boolean isComplete = true;
+
+        Proposals(String hours) {
+            this.hours = hours;
+        }
+
+        @Override
+        public Seed seed(GroupName group, boolean isNew) {
+            return new Seed(Map.of(HOURS, setting(hours, 0, false)), isComplete);
+        }
+
+        @Override
+        public Map<String, DataSetting> changes(GroupName group) {
+            return changes;
+        }
+
+        @Override
+        public boolean hasGroupOptions() {
+            return false;
+        }
+
+        @Override
+        public void observe(Supplier<Map<GroupName, ReplicaSettings>> replicas) {}
+
+        @Override
+        public String valueInForce(String key) {
+            return hours;
+        }
+    }
+
+    private static DataSetting setting(String value, long version, boolean isRequested) {
+        return new DataSetting(value, version, "ann", isRequested);
+    }
+
+    private void start(MemoryGroupStore store, FeatureLevel level) {
+        group = new GroupFixture(store, true, Retention.FOREVER);
+        group.environment.setFeatureLevel(level);
+        group.engine.settings().follow(node, () -> {});
+        group = group.started();
+    }
+
+    private void startWithAMessage(FeatureLevel level) {
+        start(new MemoryGroupStore(), level);
+        send("old");
+    }
+
+    private void failOverToANodeWith(String hours) {
+        node = new Proposals(hours);
+        start(group.store.withLogOnly(), FeatureLevel.V4);
+    }
+
+    private void send(String body) {
+        group.send("T", 0, body);
+        group.executor.run();
+    }
+
+    private void change(String key, DataSetting setting) {
+        node.changes.put(key, setting);
+        group.advanceMs(1_000);
+    }
+
+    private List<String> bodiesAfter(long ms) {
+        group.advanceMs(ms);
+        return group.bodies("T", 0);
+    }
+
+    private boolean isHeld() {
+        return group.engine.alarms().list().stream()
+                .anyMatch(alarm -> alarm.kind().equals("RETENTION_HELD"));
+    }
+
+    @Test
+    void theNextMasterFollowsTheLogAndNotItsFile() {
+        startWithAMessage(FeatureLevel.V4);
+        failOverToANodeWith("1");
+        assertEquals(List.of("old"), bodiesAfter(2 * HOUR_MS));
+        assertEquals(List.of(), bodiesAfter(2 * HOUR_MS));
+    }
+
+    @Test
+    void aRequestedLimitDeletesAndAnOlderChangeIsIgnored() {
+        startWithAMessage(FeatureLevel.V4);
+        change(HOURS, setting("1", 2, true));
+        change(HOURS, setting("9", 1, true));
+        assertEquals(List.of(), bodiesAfter(2 * HOUR_MS));
+    }
+
+    @Test
+    void anUnrequestedLimitWaitsAcrossAFailoverAndOtherRequests() {
+        startWithAMessage(FeatureLevel.V4);
+        change(HOURS, setting("1", 1, false));
+        change(BYTES, setting("1000000000", 2, true));
+        failOverToANodeWith("1");
+        assertEquals(List.of("old"), bodiesAfter(2 * HOUR_MS));
+        assertTrue(isHeld());
+
+        group.engine.retention().confirm(group.completion("confirm"));
+        assertEquals(List.of(), bodiesAfter(20_000));
+        assertFalse(isHeld());
+    }
+
+    @Test
+    void heldMessagesStillExpireByTheirFormerLimit() {
+        startWithAMessage(FeatureLevel.V4);
+        change(BYTES, setting("1", 1, false));
+        assertEquals(List.of("old"), bodiesAfter(2 * HOUR_MS));
+        assertEquals(List.of(), bodiesAfter(2 * HOUR_MS));
+    }
+
+    @Test
+    void laterMessagesFollowAnUnrequestedLimit() {
+        start(new MemoryGroupStore(), FeatureLevel.V4);
+        change(HOURS, setting("1", 1, false));
+        send("new");
+        assertEquals(List.of(), bodiesAfter(2 * HOUR_MS));
+    }
+
+    @Test
+    void anUpgradedGroupWaitsForAllNodesAndWritesNoNewFormat() {
+        node.isComplete = false;
+        startWithAMessage(FeatureLevel.V3);
+        assertEquals(List.of("old"), bodiesAfter(4 * HOUR_MS));
+        assertTrue(isHeld());
+
+        node.isComplete = true;
+        assertEquals(List.of(), bodiesAfter(20_000));
+        assertEquals(Map.of(), group.engine.settings().report().stored());
+
+        group.environment.setFeatureLevel(FeatureLevel.V4);
+        group.advanceMs(1_000);
+        assertEquals("3", group.engine.settings().report().stored().get(HOURS).value());
+    }
+
+    @Test
+    void anOptionNeedsARequestToLowerALimitOrToVanish() {
+        String option = GroupOptions.RETENTION_HOURS;
+        StoredSettings before = new StoredSettings(Map.of(option, setting("720", 5, true)));
+        for (String value : List.of("24", "")) {
+            Map<String, String> document = Map.of(option, value);
+            StoredSettings rolledBack =
+                    new SettingsUpdate(before, Map.of(option, setting(value, 4, true)))
+                            .followOptions(document)
+                            .finish(0, 100);
+            assertEquals(100, rolledBack.heldPosition());
+            assertEquals(720 * HOUR_MS, rolledBack.heldLimits().ageMsMax());
+
+            StoredSettings requested =
+                    new SettingsUpdate(rolledBack, Map.of(option, setting(value, 6, true)))
+                            .followOptions(document)
+                            .finish(0, 200);
+            assertEquals(0, requested.heldPosition());
+        }
+    }
+
+    @Test
+    void keepsTheFormatOfLevel4() {
+        StoredSettings settings =
+                new StoredSettings(Map.of("k", setting("7", 5, true)), new Retention(2, 3, 4), 1);
+        String hex =
+                "0000000000000001"
+                        + "0000000000000002000000000000000304"
+                        + "00016b00013700000000000000050003616e6e01";
+        assertEquals(hex, HexFormat.of().formatHex(settings.encode()));
+        assertEquals(settings, StoredSettings.decode(HexFormat.of().parseHex(hex)));
+    }
+}

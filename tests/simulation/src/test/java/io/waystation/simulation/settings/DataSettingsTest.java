@@ -1,0 +1,207 @@
+package io.waystation.simulation.settings;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+import io.waystation.launcher.home.Home;
+import io.waystation.simulation.cluster.RawClient;
+import io.waystation.simulation.embedded.ApiPort;
+import io.waystation.simulation.site.SiteNodes;
+import io.waystation.wire.RemotingCommand;
+import io.waystation.wire.RequestCode;
+import io.waystation.wire.ResponseCode;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+
+/** Tests that the data settings follow a group to other nodes and to the other site. */
+@Tag("full")
+@Tag("simulation")
+final class DataSettingsTest {
+    private static final String HOURS = "broker.retention.hours";
+    private static final String GROUP = "/broker-groups/g1";
+    private static final Duration FOUR_DAYS = Duration.ofDays(4);
+    private static final int MESSAGES = 100;
+
+    private SiteNodes nodes;
+
+    @BeforeEach
+    void create(@TempDir Path directory) {
+        nodes = new SiteNodes(directory);
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        nodes.close();
+    }
+
+    @Test
+    void aNodeThatJoinsLaterKeepsTheRetention() throws Exception {
+        nodes.startInCluster("a1", "g1");
+        fill("a1");
+        save("a1", "7d");
+        restartOnDay4("a1");
+        nodes.startInCluster("a2", "g1");
+        restartOnDay4("a2");
+        awaitMaster("a1");
+        nodes.api("a1").post(GROUP + "/add-replica", Map.of("node", nodes.id("a2")));
+        nodes.await("the replica", () -> nodes.api("a1").get(GROUP).path("inSync").size() == 2);
+        nodes.api("a1").post(GROUP + "/hand-over", Map.of("to", nodes.id("a2")));
+
+        assertEquals(MESSAGES, trimAndCount("a2"));
+        awaitHours("a2", "168");
+        JsonNode hours =
+                NodeSettingsTest.setting(
+                        nodes.api("a2").get("/node-settings").path("settings"), HOURS);
+        assertEquals(List.of("168", "168"), hours.findValuesAsText("effective"));
+        assertEquals(List.of("IN_EFFECT", "SUPERSEDED"), hours.findValuesAsText("state"));
+        nodes.await(
+                "the replicas' reports",
+                () ->
+                        NodeSettingsTest.setting(
+                                        nodes.api("a2").get("/configuration/groups"),
+                                        "retentionHours")
+                                .findValuesAsText("effective")
+                                .equals(List.of("168", "168")));
+
+        long seen = nodes.api("a2").get("/configuration").path("revision").asLong();
+        nodes.api("a2")
+                .post(
+                        "/configuration",
+                        Map.of("seen", seen, "changes", Map.of("group.g1.retentionHours", "24")));
+        nodes.await("the requested deletion", () -> trimAndCount("a2") == 0);
+    }
+
+    @Test
+    void theOtherSiteKeepsTheRetention() throws Exception {
+        nodes.startStandalone("a1", "b1");
+        fill("a1");
+        save("b1", "1h");
+        nodes.pair(Map.of());
+        save("a1", "7d");
+        restartOnDay4("a1");
+        restartOnDay4("b1");
+        awaitHours("b1", "168");
+        nodes.awaitComplete();
+        nodes.api("a1").post("/dr/switchover", Map.of("to", "b"));
+
+        assertEquals(MESSAGES, trimAndCount("b1"));
+        awaitAlarm("b1", "but 168 is in force");
+
+        save("a1", "2d");
+        restartOnDay4("a1");
+        awaitHours("b1", "48");
+        assertEquals(MESSAGES, trimAndCount("b1"), "a change from the mirror needs confirmation");
+    }
+
+    @Test
+    void anEditedFileDeletesNothingUntilItIsConfirmed() throws Exception {
+        nodes.startInCluster("a1", "g1");
+        fill("a1");
+        save("a1", "7d");
+        restartOnDay4("a1");
+        awaitHours("a1", "168");
+        Path file = new Home(nodes.node("a1").data().getParent()).settings();
+        Files.writeString(file, Files.readString(file).replace("= 168", "= 24"));
+        restartOnDay4("a1");
+        awaitHours("a1", "24");
+
+        assertEquals(MESSAGES, trimAndCount("a1"));
+        awaitAlarm("a1", "RETENTION_HELD");
+        assertTrue(
+                nodes.administrator("a1").get("/audit").toString().contains("EDIT_SETTINGS_FILE"));
+        try (ApiPort _ = new ApiPort(nodes.node("a1"))) {
+            String shown = nodes.node("a1").execute("config", "effective", HOURS);
+            assertTrue(shown.contains("settings file of " + nodes.id("a1")), shown);
+            String preview = nodes.node("a1").execute("retention", "confirm", "g1", "--dry-run");
+            assertTrue(preview.contains("100 in topic T"), preview);
+            nodes.node("a1").execute("retention", "confirm", "g1", "--yes");
+        }
+        assertEquals(0, trimAndCount("a1"));
+    }
+
+    private void save(String node, String retention) {
+        nodes.api(node).post("/node-settings", Map.of("changes", Map.of(HOURS, retention)));
+    }
+
+    private void restartOnDay4(String name) throws Exception {
+        nodes.node(name).stop();
+        nodes.node(name).setClockOffset(FOUR_DAYS);
+        nodes.start(name);
+    }
+
+    private void awaitMaster(String name) throws Exception {
+        nodes.await(
+                "the master on " + name,
+                () ->
+                        !master(name).isEmpty()
+                                && nodes.api(name).get(GROUP + "/retention").has("group"));
+    }
+
+    private String master(String name) {
+        return nodes.api(name)
+                .get(GROUP)
+                .path("replicas")
+                .valueStream()
+                .filter(
+                        replica ->
+                                replica.path("state").asText().equals("MASTER")
+                                        && replica.path("node").asText().equals(nodes.id(name)))
+                .map(replica -> replica.path("address").asText())
+                .findAny()
+                .orElse("");
+    }
+
+    private void fill(String name) throws Exception {
+        awaitMaster(name);
+        try (RawClient client = new RawClient(master(name), 20_000)) {
+            for (int i = 0; i < MESSAGES; i++) {
+                assertEquals(ResponseCode.SUCCESS, client.send("T", "m" + i).code());
+            }
+        }
+    }
+
+    /** Confirms the clock, runs retention, and returns the number of messages that are left. */
+    private int trimAndCount(String name) throws Exception {
+        awaitMaster(name);
+        nodes.api(name).post(GROUP + "/retention/resume", Map.of());
+        try (RawClient client = new RawClient(master(name), 20_000)) {
+            assertEquals(
+                    ResponseCode.SUCCESS,
+                    client.codeOf(RemotingCommand.request(RequestCode.DELETE_EXPIRED_COMMITLOG)));
+            return client.read("T", 0).size();
+        }
+    }
+
+    private void awaitHours(String name, String hours) throws Exception {
+        nodes.await(
+                hours + " hours on " + name,
+                () ->
+                        nodes.api(name)
+                                .get("/configuration/effective")
+                                .path("settings")
+                                .valueStream()
+                                .anyMatch(
+                                        row ->
+                                                row.path("key").asText().equals(HOURS)
+                                                        && row.path("value")
+                                                                .asText()
+                                                                .equals(hours)));
+    }
+
+    private void awaitAlarm(String name, String text) throws Exception {
+        nodes.await(text, () -> nodes.api(name).get("/cluster/check").toString().contains(text));
+    }
+}
