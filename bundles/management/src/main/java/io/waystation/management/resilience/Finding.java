@@ -92,6 +92,10 @@ public record Finding(
                         + " broker-group move-port {0}"),
         ALARM(Severity.ERROR, "Active alarm: {1}."),
         ADVISORY_ALARM(Severity.WARNING, "Active alarm: {1}."),
+        SETTINGS_DIFFER(
+                Severity.WARNING,
+                "The nodes differ in settings that they should share: {1}. Save one value for all"
+                        + " nodes on the Configuration page, or with ''waystation settings set''."),
         SITE_PAIRING(
                 Severity.WARNING, "The pairing waits for its token to be entered at site {1}."),
         SITE_WITNESS(

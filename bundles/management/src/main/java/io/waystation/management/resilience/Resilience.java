@@ -14,6 +14,8 @@ import io.waystation.management.cluster.MasterBalance;
 import io.waystation.management.cluster.Nodes;
 import io.waystation.management.config.ClusterConfiguration;
 import io.waystation.management.connect.GroupReader;
+import io.waystation.management.settings.NodeSettings;
+import io.waystation.management.settings.SiteWideSettings;
 import io.waystation.spi.replication.GroupOptions.BelowMinimum;
 
 import java.util.ArrayList;
@@ -36,18 +38,21 @@ public final class Resilience {
     private final ClusterConfiguration configuration;
     private final Nodes nodes;
     private final DisasterCheck disasters;
+    private final NodeSettings settings;
 
     public Resilience(
             ActionContext context,
             LayoutReader reader,
             ClusterConfiguration configuration,
             Nodes nodes,
-            DisasterCheck disasters) {
+            DisasterCheck disasters,
+            NodeSettings settings) {
         this.context = context;
         this.reader = reader;
         this.configuration = configuration;
         this.nodes = nodes;
         this.disasters = disasters;
+        this.settings = settings;
     }
 
     @Endpoint(
@@ -95,13 +100,18 @@ public final class Resilience {
                     List.copyOf(layout.zones().keySet()),
                     findings);
         }
+        List<Finding> findings = new ArrayList<>(reader.alarms(reading.replicas()));
+        List<String> differing = SiteWideSettings.differing(settings.read(List.of()));
+        if (!differing.isEmpty()) {
+            findings.add(Finding.Kind.SETTINGS_DIFFER.of("", differing));
+        }
         return new ResilienceCheck(reader.layout(reading))
                 .report(
                         MasterBalance.plan(reading.groups()).stream()
                                 .map(HandOver::from)
                                 .distinct()
                                 .toList(),
-                        reader.alarms(reading.replicas()));
+                        findings);
     }
 
     /**

@@ -173,7 +173,8 @@ final class UserFeatures {
                         layouts,
                         configuration,
                         nodes,
-                        new DisasterCheck(sites, siteChanges, clusterBackups, parts.shared()));
+                        new DisasterCheck(sites, siteChanges, clusterBackups, parts.shared()),
+                        nodeSettings);
         topics = new Topics(context, cluster, reader, zones);
         groups = new ConsumerGroups(context, cluster);
         messages = new Messages(context, cluster);

@@ -3,6 +3,7 @@ package io.waystation.management.setup;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.backup.Backups;
+import io.waystation.management.settings.SiteWideSettings;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -176,9 +177,12 @@ record NodePlan(Map<String, String> now) {
         List<String> ids =
                 first.stream().map(node -> node.substring(0, node.indexOf('@'))).toList();
         Map<String, String> settings = new TreeMap<>();
-        for (String key : List.of("cluster.name", SECRET, STRATEGY, MIN_IN_SYNC, "zone.networks")) {
+        for (String key : List.of("cluster.name", SECRET, STRATEGY, "zone.networks")) {
             settings.put(key, of(key));
         }
+        SiteWideSettings.KEYS.stream()
+                .filter(now::containsKey)
+                .forEach(key -> settings.put(key, of(key)));
         if (List.of("permissive", "enforcing").contains(of("tls.mode"))) {
             settings.put("tls.mode", of("tls.mode"));
         }

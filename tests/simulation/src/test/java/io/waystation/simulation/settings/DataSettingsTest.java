@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 
 import io.waystation.launcher.home.Home;
 import io.waystation.simulation.cluster.RawClient;
@@ -23,6 +24,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 
@@ -130,6 +132,30 @@ final class DataSettingsTest {
             nodes.node("a1").execute("retention", "confirm", "g1", "--yes");
         }
         assertEquals(0, trimAndCount("a1"));
+    }
+
+    @Test
+    void aSiteWideSettingIsInTheJoinTokenAndInTheCheck() throws Exception {
+        nodes.startInCluster("a1", "g1");
+        nodes.api("a1")
+                .post("/node-settings", Map.of("changes", Map.of("broker.inSyncLagMs", "5s")));
+        nodes.node("a1").stop();
+        nodes.start("a1");
+        awaitMaster("a1");
+        String token =
+                nodes.administrator("a1")
+                        .post("/invitations", Map.of())
+                        .path("invitation")
+                        .asText();
+        assertEquals(
+                "5000",
+                new ObjectMapper()
+                        .readTree(Base64.getUrlDecoder().decode(token))
+                        .at("/settings/broker.inSyncLagMs")
+                        .asText());
+
+        nodes.startInCluster("a2", "g1");
+        awaitAlarm("a1", "should share: broker.inSyncLagMs.");
     }
 
     private void save(String node, String retention) {

@@ -8,6 +8,7 @@ import io.waystation.apiclient.ApiClient;
 import io.waystation.launcher.cli.CommandGroup;
 import io.waystation.launcher.cli.ConsoleCommand;
 import io.waystation.launcher.cli.Table;
+import io.waystation.launcher.cli.config.EffectiveCommand;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,4 +1,4 @@
-package io.waystation.launcher.cli.admin;
+package io.waystation.launcher.cli.config;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -20,7 +20,7 @@ import java.util.List;
             "Shows the settings of every scope, with the value in force and its origin.",
             "Without a key, it lists only values that somebody has set."
         })
-final class EffectiveCommand extends ConsoleCommand {
+public final class EffectiveCommand extends ConsoleCommand {
     @Parameters(paramLabel = "KEY", description = "Keys, or their beginnings, such as broker.")
     private List<String> keys = List.of();
 
