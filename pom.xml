@@ -76,6 +76,7 @@
     <!-- Test JVMs and their nodes end before the optimizing compiler (level 4) has repaid its CPU time. -->
     <test.jitLevel>1</test.jitLevel>
     <argLine/>
+    <maven.test.skip>false</maven.test.skip>
     <!-- The short test tier; the profiles "full" and "suite" override these. -->
     <test.timeout>10m</test.timeout>
     <excludedGroups>full</excludedGroups>
@@ -287,6 +288,11 @@
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -392,6 +398,23 @@ Import-Package: org.jspecify.annotations;resolution:=optional,*
               <version>[25,26)</version>
               <!-- Else the formatter gets the java of the PATH where Maven itself runs on JDK 25. -->
               <useJdk>Never</useJdk>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- For tests/qualify. -->
+            <id>test-class-path</id>
+            <phase>process-test-classes</phase>
+            <goals>
+              <goal>build-classpath</goal>
+            </goals>
+            <configuration>
+              <skip>${maven.test.skip}</skip>
+              <outputFile>${project.build.directory}/test.classpath</outputFile>
             </configuration>
           </execution>
         </executions>
@@ -509,10 +532,10 @@ Import-Package: org.jspecify.annotations;resolution:=optional,*
           </plugin>
           <plugin>
             <artifactId>maven-dependency-plugin</artifactId>
-            <inherited>false</inherited>
             <executions>
               <execution>
                 <id>formatter</id>
+                <inherited>false</inherited>
                 <phase>initialize</phase>
                 <goals>
                   <goal>copy</goal>

@@ -16,7 +16,6 @@
     <!-- Client applications embed this jar. -->
     <java.release>8</java.release>
     <rocketmq4.version>4.9.8</rocketmq4.version>
-    <skipTests>false</skipTests>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
     <test.jvm.flags>-Dio.netty.leakDetection.level=paranoid</test.jvm.flags>
   </properties>
@@ -64,7 +63,7 @@
               <goal>copy</goal>
             </goals>
             <configuration>
-              <skip>${skipTests}</skip>
+              <skip>${maven.test.skip}</skip>
               <outputDirectory>${project.build.directory}/rocketmq-4</outputDirectory>
               <artifactItems>
                 <artifactItem>
