@@ -168,6 +168,11 @@ public record Settings(
         return (String) value(key);
     }
 
+    /** Returns the entries of a setting that is a list. */
+    public List<String> list(String key) {
+        return List.of((String[]) value(key));
+    }
+
     public int port(String key) {
         return (Integer) value(key);
     }

@@ -62,6 +62,17 @@ public record SettingsEditor(Home home, Map<String, String> overrides)
         }
     }
 
+    /** Changes the file of a stopped node, which must not return to the previous settings. */
+    public Settings applyWithoutFallback(Map<String, String> changes) throws IOException {
+        if (Files.notExists(home.settings())) {
+            Files.createDirectories(home.etc());
+            Files.createFile(home.settings());
+        }
+        Map<String, String> unused = apply(changes);
+        confirm(home);
+        return preview(Map.of());
+    }
+
     /**
      * Returns the settings that would apply after the changes, and writes nothing.
      *
@@ -177,20 +188,15 @@ public record SettingsEditor(Home home, Map<String, String> overrides)
         return (String.join("\n", lines) + "\n").getBytes(charset);
     }
 
-    /**
-     * Returns owner-only permissions if the changes include a secret or a plugin's setting, which
-     * may be one. Otherwise returns the file's current permissions.
-     */
+    /** Returns whether a key is that of a secret, or of a plugin's setting, which may be one. */
+    public static boolean mayBeSecret(String key) {
+        return SettingsCatalog.find(key).map(setting -> setting.type().isSecret()).orElse(true);
+    }
+
+    /** Returns owner-only permissions if a change may be a secret, or else the current ones. */
     private static Set<PosixFilePermission> permissions(Path file, Map<String, String> changes)
             throws IOException {
-        boolean hasSecret =
-                changes.keySet().stream()
-                        .anyMatch(
-                                key ->
-                                        SettingsCatalog.find(key)
-                                                .map(setting -> setting.type().isSecret())
-                                                .orElse(true));
-        return hasSecret
+        return changes.keySet().stream().anyMatch(SettingsEditor::mayBeSecret)
                 ? PosixFilePermissions.fromString("rw-------")
                 : Files.getPosixFilePermissions(file);
     }

@@ -7,6 +7,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -38,6 +40,15 @@ public final class SettingsFile {
     public record Content(List<Entry> entries, List<String> problems) {}
 
     private SettingsFile() {}
+
+    /** Returns a new map with a file's unvalidated values. It is empty if there is no file. */
+    public static Map<String, String> values(Path file) throws IOException {
+        Map<String, String> values = new TreeMap<>();
+        if (Files.exists(file)) {
+            read(file).entries().forEach(entry -> values.put(entry.key(), entry.value()));
+        }
+        return values;
+    }
 
     public static Content read(Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {

@@ -19,8 +19,8 @@ import java.util.List;
  */
 record ClusterRestore(Home home) {
     /**
-     * The files and subdirectories of the data directory that a restore deletes, because they refer
-     * to the old cluster's logs, terms and id.
+     * The files and subdirectories of the data directory that a restore replaces, because they
+     * refer to the old cluster's logs, terms and id.
      */
     private static final List<String> REPLACED =
             List.of(
@@ -32,14 +32,14 @@ record ClusterRestore(Home home) {
                     "initial-voters",
                     "restore-staged");
 
-    /** Returns the paths that a restore would delete. */
+    /** Returns the paths that a restore would replace. */
     List<Path> replaced() {
         return REPLACED.stream().map(home.data()::resolve).filter(Files::exists).toList();
     }
 
     /**
-     * Restores the message stores to a staging directory, then deletes the old data and moves the
-     * restored stores into place.
+     * Restores the message stores to a staging directory, and then moves them into place. The old
+     * stores move to the quarantine, and the other replaced files to {@code data/replaced-N}.
      *
      * @param beforeStart an action to run as the last step of the restore; the node cannot start
      *     until it has succeeded
@@ -61,15 +61,20 @@ record ClusterRestore(Home home) {
             throw e;
         }
         DurableFiles.replace(marker(), "");
+        Path archive = Directories.firstUnused(home.data(), "replaced-");
+        for (NodeReset.Move move : new NodeReset(home).quarantineStores("restored", archive)) {
+            move.run();
+        }
         for (Path old : replaced()) {
-            if (Files.isDirectory(old)) {
-                Directories.delete(old);
-            } else {
-                Files.delete(old);
+            if (!old.equals(home.groups())) {
+                RestoreSwitch.move(old, archive).run();
             }
         }
         DurableFiles.delete(home.membership());
-        DurableFiles.move(staged, home.groups());
+        for (Path store : Directories.list(staged)) {
+            RestoreSwitch.move(store, home.groups()).run();
+        }
+        DurableFiles.delete(staged);
         DurableFiles.delete(ClusterRecovery.marker(home));
         beforeStart.run();
         DurableFiles.delete(marker());

@@ -21,29 +21,33 @@ import java.util.function.UnaryOperator;
  * The services through which bundles read and change the files of the node's home. They use only
  * JDK types, because the launcher shares no classes with bundles. Thread-safe.
  *
- * @param running the settings with which the node started
  * @param pluginValues returns the plugin settings in effect, which can change while the node runs
  */
-public record HomeServices(
-        SettingsEditor editor, Settings running, Supplier<Map<String, String>> pluginValues) {
+public record HomeServices(SettingsGuard guard, Supplier<Map<String, String>> pluginValues) {
 
     /** The service property that identifies the services which the launcher provides to bundles. */
     private static final String SERVICE_PROPERTY = "waystation.node";
 
     /** Registers the services that the package {@code io.waystation.launcher} describes. */
     public void register(BundleContext context) {
+        SettingsEditor editor = guard.editor();
+        UnaryOperator<Map<String, String>> apply = guard::apply;
         UnaryOperator<Map<String, String>> preview = this::preview;
-        Supplier<Map<String, String>> inEffect = () -> texts(running, pluginValues.get());
+        Supplier<Map<String, String>> inEffect = () -> texts(guard.running(), pluginValues.get());
         Supplier<Set<String>> overridden = () -> Set.copyOf(editor.overrides().keySet());
-        Supplier<Set<String>> explicit = () -> running.sources().keySet();
+        Supplier<Set<String>> explicit = () -> guard.running().sources().keySet();
         Supplier<String> refusal = editor::refusal;
+        Supplier<Map<String, String>> held = guard::held;
+        Supplier<Map<String, String>> confirm = guard::confirm;
         Function<UnaryOperator<String>, byte[]> supportBundle = this::supportBundle;
-        register(context, UnaryOperator.class, editor, "settings");
+        register(context, UnaryOperator.class, apply, "settings");
         register(context, UnaryOperator.class, preview, "settings-preview");
         register(context, Supplier.class, inEffect, "settings-in-effect");
         register(context, Supplier.class, overridden, "settings-overridden");
         register(context, Supplier.class, explicit, "settings-explicit");
         register(context, Supplier.class, refusal, "settings-refusal");
+        register(context, Supplier.class, held, "settings-held");
+        register(context, Supplier.class, confirm, "settings-confirm");
         register(context, Function.class, supportBundle, "support-bundle");
     }
 
@@ -53,9 +57,10 @@ public record HomeServices(
     }
 
     private Map<String, String> preview(Map<String, String> changes) {
-        Settings next = editor.preview(changes);
+        Settings next = guard.preview(changes);
         List<String> problems =
-                new SettingsPreflight(editor.home(), running, next).problems(changes.keySet());
+                new SettingsPreflight(guard.editor().home(), guard.running(), next)
+                        .problems(changes.keySet());
         if (!problems.isEmpty()) {
             throw new IllegalArgumentException(String.join("\n", problems));
         }
@@ -71,7 +76,7 @@ public record HomeServices(
     private byte[] supportBundle(UnaryOperator<String> api) {
         ByteArrayOutputStream zip = new ByteArrayOutputStream();
         try {
-            SupportBundle.write(editor.home(), api, zip);
+            SupportBundle.write(guard.editor().home(), api, zip);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

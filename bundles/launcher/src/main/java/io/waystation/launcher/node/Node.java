@@ -5,6 +5,7 @@ import io.waystation.launcher.config.SettingsEditor;
 import io.waystation.launcher.disk.EmergencyReserve;
 import io.waystation.launcher.home.AlreadyRunningException;
 import io.waystation.launcher.home.Build;
+import io.waystation.launcher.home.ConfigurationException;
 import io.waystation.launcher.home.ExitCode;
 import io.waystation.launcher.home.Home;
 import io.waystation.launcher.home.Installation;
@@ -66,6 +67,7 @@ public final class Node {
     private final PrintStream out;
     private final List<String> command;
     private final SettingsEditor editor;
+    private final SettingsGuard guard;
     private final Thread hook = new Thread(this::stopOnSignal, "stop");
     private NodeState state;
     private volatile @Nullable Container container;
@@ -74,18 +76,14 @@ public final class Node {
     private boolean stopped;
     private int exitCode = ExitCode.OK;
 
-    private Node(
-            Installation installation,
-            Home home,
-            Settings settings,
-            PrintStream out,
-            Map<String, String> overrides) {
+    private Node(Installation installation, SettingsGuard guard, PrintStream out) {
         this.installation = installation;
-        this.home = home;
-        this.settings = settings;
+        this.guard = guard;
         this.out = out;
-        command = installation.runCommand(home, overrides);
-        editor = new SettingsEditor(home, overrides);
+        editor = guard.editor();
+        home = editor.home();
+        settings = guard.running();
+        command = installation.runCommand(home, editor.overrides());
         this.state =
                 new NodeState(
                         ProcessHandle.current().pid(),
@@ -116,8 +114,17 @@ public final class Node {
                             .daemon()
                             .name("compiler-threads")
                             .start(CompilerThreads::lowerPriority);
-            PendingRestore.runIfRequested(home, settings);
-            return new Node(installation, home, settings, out, overrides).run();
+            return new Node(installation, admit(new SettingsEditor(home, overrides)), out).run();
+        }
+    }
+
+    private static SettingsGuard admit(SettingsEditor editor) throws IOException {
+        try {
+            return SettingsGuard.admit(editor);
+        } catch (ConfigurationException e) {
+            // Log at INFO, because the terminal gets the message anyway.
+            String.valueOf(e.getMessage()).lines().forEach(line -> LOG.info("{}", line));
+            throw e;
         }
     }
 
@@ -180,7 +187,7 @@ public final class Node {
         byte[] started = editor.content();
         HomeServices.register(
                 current.context(), Runnable.class, () -> restartWithFallback(started), "restart");
-        new HomeServices(editor, settings, publisher::pluginValues).register(current.context());
+        new HomeServices(guard, publisher::pluginValues).register(current.context());
         Set<Role> roles = rolesToRun(current.installedRoles());
         Ports.check(settings, roles);
         current.startRoles(PendingRestore.isReplayDue(home) ? Duration.ofDays(1) : START_TIMEOUT);
@@ -249,6 +256,7 @@ public final class Node {
         }
         Map<String, String> roles = new LinkedHashMap<>();
         endpoints.forEach((role, endpoint) -> roles.put(role.label(), endpoint));
+        guard.recordStart();
         state = state.with(NodeState.Phase.READY, roles);
         writeState(state);
         SettingsEditor.confirm(home);

@@ -1,5 +1,8 @@
 package io.waystation.launcher.node;
 
+import io.waystation.launcher.config.Settings;
+import io.waystation.launcher.config.SettingsEditor;
+import io.waystation.launcher.config.SettingsFile;
 import io.waystation.launcher.home.Home;
 import io.waystation.spi.file.DurableFiles;
 import io.waystation.store.lmdb.env.Directories;
@@ -11,8 +14,8 @@ import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 
 /**
  * Detaches a stopped node from its cluster without deleting data. Its replicas move to the
@@ -24,7 +27,7 @@ public record NodeReset(Home home) {
      * The name of the marker file that makes the node wait to rejoin an existing cluster, instead
      * of creating a new one.
      */
-    private static final String REJOINING = "rejoining";
+    static final String REJOINING = "rejoining";
 
     /**
      * The name of the marker file that makes the node start as a new node, which may create a
@@ -32,33 +35,37 @@ public record NodeReset(Home home) {
      */
     private static final String NEW_NODE = "new-node";
 
-    private static final String CLUSTER_STATE = "cluster.properties";
+    static final String CLUSTER_STATE = "cluster.properties";
     private static final Pattern UNAFFECTED =
             Pattern.compile(
                     "groups|container|node\\..*|emergency-reserve|lost\\+found|reset-[0-9]+|"
                             + String.join(
                                     "|", REJOINING, NEW_NODE, CLUSTER_STATE, OfflineAudit.SPOOL));
-    static final Pattern QUARANTINED =
+    private static final Pattern QUARANTINED =
             Pattern.compile(".*\\.(removed|left|damaged|rebuilt|reseeded|restored)(-[0-9]+)?");
 
+    /** The settings that tie a node to a cluster or a site. */
+    private static final Pattern SHARED_SETTING =
+            Pattern.compile(
+                    "cluster\\.(nodes|secret)|controller\\.voters|(nameserver|hazelcast)\\.list"
+                            + "|broker\\.(groups|strategy)|node\\.generation|dr\\.(?!port).*");
+
     /** A rename of a file or directory. */
-    public record Move(Path source, Path target) {}
+    public record Move(Path source, Path target) {
+        void run() throws IOException {
+            Directories.create(Directories.parent(target));
+            DurableFiles.move(source, target);
+        }
+    }
 
     /**
      * Returns the file moves that make up the reset, in execution order. The file with the cluster
      * id moves last, so that a partly reset node cannot join another cluster.
      */
     public List<Move> plan() {
-        Path archive = firstUnusedPath(home.data(), "reset-");
-        List<Move> moves = new ArrayList<>();
-        for (Path entry : Directories.list(home.groups())) {
-            String name = String.valueOf(entry.getFileName());
-            if (!name.contains(".")) {
-                moves.add(new Move(entry, firstUnusedPath(home.groups(), name + ".removed-")));
-            } else if (!QUARANTINED.matcher(name).matches()) {
-                moves.add(new Move(entry, archive.resolve("groups").resolve(name)));
-            }
-        }
+        Path archive = Directories.firstUnused(home.data(), "reset-");
+        List<Move> moves = quarantineStores("removed", archive);
+
         for (Path entry : Directories.list(home.data())) {
             String name = String.valueOf(entry.getFileName());
             if (!UNAFFECTED.matcher(name).matches()) {
@@ -86,8 +93,7 @@ public record NodeReset(Home home) {
         DurableFiles.delete(home.membership());
         DurableFiles.delete(home.siteConfiguration());
         for (Move move : plan()) {
-            Directories.create(move.target().resolve("..").normalize());
-            DurableFiles.move(move.source(), move.target());
+            move.run();
         }
         OfflineAudit.append(home, "RESET_NODE", node, "newCluster=" + isNewCluster);
         Files.createDirectories(home.log());
@@ -98,11 +104,33 @@ public record NodeReset(Home home) {
                 StandardOpenOption.APPEND);
     }
 
-    static Path firstUnusedPath(Path directory, String prefix) {
-        return IntStream.iterate(1, number -> number + 1)
-                .mapToObj(number -> directory.resolve(prefix + number))
-                .filter(path -> !Files.exists(path))
-                .findFirst()
-                .orElseThrow();
+    /** Performs the reset, and removes the cluster and the site from the node's settings. */
+    public void runForStandalone(String node) throws IOException {
+        run(node, true);
+        Map<String, String> removed = SettingsFile.values(home.settings());
+        removed.keySet().removeIf(SHARED_SETTING.asMatchPredicate().negate());
+        removed.replaceAll((_, _) -> "");
+        Settings unused = new SettingsEditor(home, Map.of()).applyWithoutFallback(removed);
+        DurableFiles.delete(new RecordedSettings(home).file());
+    }
+
+    /**
+     * Returns the moves that put all stores into the quarantine, and the groups' other files into
+     * an archive directory. What is in the quarantine stays there.
+     */
+    List<Move> quarantineStores(String cause, Path archive) {
+        List<Move> moves = new ArrayList<>();
+        for (Path entry : Directories.list(home.groups())) {
+            String name = String.valueOf(entry.getFileName());
+            if (!name.contains(".")) {
+                moves.add(
+                        new Move(
+                                entry,
+                                Directories.firstUnused(home.groups(), name + "." + cause + "-")));
+            } else if (!QUARANTINED.matcher(name).matches()) {
+                moves.add(new Move(entry, archive.resolve("groups").resolve(name)));
+            }
+        }
+        return moves;
     }
 }

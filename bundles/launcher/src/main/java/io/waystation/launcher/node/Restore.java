@@ -187,7 +187,7 @@ public record Restore(Home home, Settings settings, List<RestoredGroup> unlisted
         return home.groups().resolve(group(backup));
     }
 
-    /** Returns the paths that a restore would delete. */
+    /** Returns the paths that a restore would replace. */
     public List<Path> replaced(List<Backup> backups) {
         return isClustered()
                 ? new ClusterRestore(home).replaced()
@@ -213,7 +213,7 @@ public record Restore(Home home, Settings settings, List<RestoredGroup> unlisted
     }
 
     /**
-     * Copies the backups, and then deletes the data that they replace.
+     * Copies the backups, and then moves the stores that they replace to the quarantine.
      *
      * @param saved the users and settings to import at the next start; null keeps the current ones
      */

@@ -75,19 +75,9 @@ record RestoreSwitch(Home home) {
     }
 
     private void retire(StagedRestore staged, Path archive, List<Restore.FileWork> steps) {
-        for (Path entry : Directories.list(home.groups())) {
-            String name = String.valueOf(entry.getFileName());
-            if (!name.contains(".")) {
-                steps.add(
-                        () ->
-                                DurableFiles.move(
-                                        entry,
-                                        NodeReset.firstUnusedPath(
-                                                home.groups(), name + ".restored-")));
-            } else if (!NodeReset.QUARANTINED.matcher(name).matches()) {
-                steps.add(move(entry, archive.resolve("groups")));
-            }
-        }
+        new NodeReset(home)
+                .quarantineStores("restored", archive)
+                .forEach(move -> steps.add(move::run));
         Set<String> replaced = new TreeSet<>(OUTDATED);
         Directories.list(staged.content())
                 .forEach(entry -> replaced.add(String.valueOf(entry.getFileName())));
@@ -101,11 +91,8 @@ record RestoreSwitch(Home home) {
                 .forEach(path -> steps.add(move(path, archive)));
     }
 
-    private static Restore.FileWork move(Path source, Path directory) {
-        return () -> {
-            Directories.create(directory);
-            DurableFiles.move(source, directory.resolve(source.getFileName()));
-        };
+    static Restore.FileWork move(Path source, Path directory) {
+        return new NodeReset.Move(source, directory.resolve(source.getFileName()))::run;
     }
 
     /** Fails if the node's data is about to be replaced, or is partly replaced. */

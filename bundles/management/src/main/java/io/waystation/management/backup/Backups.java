@@ -173,7 +173,8 @@ public final class Backups {
 
     /**
      * Schedules a restore that replaces a group's data at this node's next start. Data written
-     * after the backup is lost. {@link #list} reports the outcome after the restart.
+     * after the backup moves to the quarantine. {@link #list} reports the outcome after the
+     * restart.
      *
      * @param confirmation the group's name, typed by the operator
      * @throws ManagementException INVALID if a precondition fails or the confirmation does not

@@ -13,7 +13,7 @@ import java.util.Map;
  * @param madeMs when the backup started, in epoch milliseconds
  * @param bytes the size of the backup
  * @param position the log position up to which data is restored, exclusive
- * @param replacedBytes the size of the current data, which is deleted
+ * @param replacedBytes the size of the current data, which moves to the quarantine
  * @param obstacle the failed precondition, in human-readable form; empty if the restore is possible
  */
 public record RestorePlan(

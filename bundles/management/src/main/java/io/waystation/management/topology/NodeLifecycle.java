@@ -12,6 +12,7 @@ import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Role;
 import io.waystation.management.cluster.Nodes;
+import io.waystation.management.rpc.NodeCall;
 import io.waystation.management.topology.TopologyPlan.Kind;
 import io.waystation.management.topology.TopologyPlan.Step;
 import io.waystation.spi.NodeId;
@@ -130,6 +131,37 @@ public final class NodeLifecycle {
                     nodes.restart(name);
                     return plan;
                 });
+    }
+
+    @Endpoint(
+            route = "GET /nodes/{name}/confirm-settings",
+            action = "CHANGE_NODE",
+            summary = "Lists the security settings that a node's file would weaken.")
+    public TopologyPlan previewConfirmSettings(String name) {
+        return context.preview(CHANGE_NODE, () -> heldSettings(name, HeldSettings.READ));
+    }
+
+    @Endpoint(
+            route = "POST /nodes/{name}/confirm-settings",
+            action = "CHANGE_NODE",
+            summary = "Lets a node's next start use the weaker security settings in its file.")
+    public TopologyPlan confirmSettings(String name) {
+        List<String> held = previewConfirmSettings(name).steps().stream().map(Step::text).toList();
+        return context.apply(
+                CHANGE_NODE,
+                new Change(name, "", String.join(" ", held)),
+                () -> heldSettings(name, HeldSettings.CONFIRM));
+    }
+
+    private TopologyPlan heldSettings(String name, NodeCall<String, HeldSettings.Held> call) {
+        return new TopologyPlan(
+                access.calls().call(known(name).value(), call, "").values().entrySet().stream()
+                        .map(
+                                held ->
+                                        Kind.RELEASE_SETTING.with(
+                                                name, held.getKey(), held.getValue()))
+                        .toList(),
+                List.of());
     }
 
     private PlannedChange planDecommission(String name, String replacement) {

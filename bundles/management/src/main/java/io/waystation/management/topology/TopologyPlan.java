@@ -39,6 +39,9 @@ public record TopologyPlan(List<Step> steps, List<String> obstacles) {
         REMOVE_NODE("Remove node %s from the cluster. Its name cannot be used again."),
         NAME_SERVERS("Configure clients with the remaining name servers: %s"),
         SET("Set %s to %s."),
+        RELEASE_SETTING(
+                "At its next start, node %s replaces %s=%s with the weaker value in its settings"
+                        + " file."),
         RESTART("Node %s hands over its masters and restarts.");
 
         private final String format;

@@ -105,7 +105,12 @@ final class BackupTest {
             StoreFeeder.applyRemaining(again);
             assertEquals(MESSAGES, StoreReads.queue(again, QUEUE, 0).size());
         }
-        assertEquals(List.of(backup, store), Directories.list(directory));
+        Path retained = store.resolveSibling(store.getFileName() + ".restored-1");
+        assertEquals(List.of(backup, store, retained), Directories.list(directory));
+        try (GroupStore replaced = open(retained)) {
+            StoreFeeder.applyRemaining(replaced);
+            assertEquals(MESSAGES + 1, StoreReads.queue(replaced, QUEUE, 0).size());
+        }
     }
 
     @Test

@@ -95,9 +95,10 @@ final class DiskAccidents {
                         deployment
                                 .node(node)
                                 .execute("backup", "restore", backup.toString(), "--replace");
-                        damaged.remove(node);
                     }
                 });
+        // The quarantine keeps a damaged store, whose messages must not count as surviving.
+        nodes.forEach(damaged::remove);
     }
 
     void repaired() {

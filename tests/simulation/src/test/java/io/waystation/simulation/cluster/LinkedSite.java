@@ -37,6 +37,7 @@ import io.waystation.spi.transport.NodeTransport;
 import io.waystation.store.lmdb.LmdbGroupStoreProvider;
 import io.waystation.store.lmdb.backup.Backup;
 import io.waystation.store.lmdb.backup.RestorePoint;
+import io.waystation.store.lmdb.env.Directories;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.ResponseCode;
 import io.waystation.wire.net.RelayKey;
@@ -402,7 +403,8 @@ final class LinkedSite implements AutoCloseable {
 
     /** Restores the store of a stopped single-node site from a backup. */
     void restore(Backup backup, long offsetGap) {
-        RestorePoint.endOf(backup).restoreTo(directory(nodes.getFirst()), true, offsetGap);
+        Directories.delete(directory(nodes.getFirst()));
+        RestorePoint.endOf(backup).restoreTo(directory(nodes.getFirst()), false, offsetGap);
     }
 
     @Override

@@ -6,10 +6,11 @@ import io.waystation.drlink.DrLinkComponent;
 import io.waystation.gateway.GatewayComponent;
 import io.waystation.launcher.config.Settings;
 import io.waystation.launcher.config.SettingsEditor;
+import io.waystation.launcher.home.ConfigurationException;
 import io.waystation.launcher.home.Home;
 import io.waystation.launcher.home.StartException;
-import io.waystation.launcher.node.HomePreparation;
 import io.waystation.launcher.node.HomeServices;
+import io.waystation.launcher.node.SettingsGuard;
 import io.waystation.management.api.HttpApi;
 import io.waystation.nameserver.LocalNameServer;
 import io.waystation.raft.engine.SofaRaftGroups;
@@ -192,8 +193,8 @@ public final class EmbeddedNode {
         try {
             api = CapturedLogs.within(log, () -> activate(brokerDelay));
             return Optional.empty();
-        } catch (InvocationTargetException | StartException e) {
-            Throwable cause = e instanceof StartException ? e : e.getCause();
+        } catch (InvocationTargetException | StartException | ConfigurationException e) {
+            Throwable cause = e instanceof InvocationTargetException ? e.getCause() : e;
             if (cause instanceof Error error) {
                 throw error;
             }
@@ -203,8 +204,8 @@ public final class EmbeddedNode {
     }
 
     private NodeApi activate(Duration brokerDelay) throws Exception {
-        Settings settings = Settings.load(home.settings(), Map.of());
-        HomePreparation.run(home, settings);
+        SettingsGuard guard = SettingsGuard.admit(new SettingsEditor(home, Map.of()));
+        Settings settings = guard.running();
         Map<String, Object> properties = new HashMap<>(settings.values());
         properties.put("advertised.address", settings.advertisedAddress());
         properties.put("data.folder", home.data().toString());
@@ -219,8 +220,7 @@ public final class EmbeddedNode {
                         "waystation.endpoint",
                         nameServer.endpoint()));
         registerService(IoThreads.class, nameServer.threads(), Map.of());
-        new HomeServices(new SettingsEditor(home, Map.of()), settings, settings::pluginValues)
-                .register(runtime.context());
+        new HomeServices(guard, settings::pluginValues).register(runtime.context());
         isRestartRequested = false;
         registerService(
                 Runnable.class,
@@ -253,6 +253,7 @@ public final class EmbeddedNode {
         if (watchesPlugins) {
             runtime.watchPlugins();
         }
+        guard.recordStart();
         return new NodeApi(
                 runtime.service(HttpApi.class).orElseThrow(),
                 Files.readString(data().resolve("local-key")).strip());

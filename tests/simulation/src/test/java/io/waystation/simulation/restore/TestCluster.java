@@ -232,6 +232,25 @@ public final class TestCluster implements AutoCloseable {
         return "";
     }
 
+    /** Waits until a node can become the master of g1, and makes it the master. */
+    void handOverTo(String node) throws Exception {
+        NodeApi api = nodes.getFirst().api();
+        Callable<Boolean> isMaster =
+                () ->
+                        api.get("/broker-groups/g1").path("master").asText().equals(node)
+                                && !master().isEmpty();
+        String path = "/broker-groups/g1/hand-over";
+        await(
+                "an in-sync replica",
+                () ->
+                        isMaster.call()
+                                || api.get(path, Map.of("to", node)).path("possible").asBoolean());
+        if (!isMaster.call()) {
+            api.post(path, Map.of("to", node));
+        }
+        await("the new master", isMaster);
+    }
+
     /** Sends a message once the group accepts it, and returns its offset. */
     long send(String body) throws Exception {
         long[] offset = {-1};

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.waystation.apiclient.ApiClient;
 import io.waystation.launcher.cli.CommandGroup;
 import io.waystation.launcher.cli.ConsoleCommand;
+import io.waystation.launcher.cli.setup.RejoinCommand;
 import io.waystation.launcher.cli.topology.NodeLifecycleCommands;
 import io.waystation.launcher.home.StartException;
 
@@ -22,6 +23,7 @@ import java.util.Map;
             NodeCommand.List.class,
             NodeCommand.JoinToken.class,
             NodeLifecycleCommands.Change.class,
+            NodeLifecycleCommands.ConfirmSettings.class,
             NodeLifecycleCommands.Decommission.class,
             NodeLifecycleCommands.CancelDecommission.class,
             NodeCommand.HandOver.class,
@@ -30,6 +32,7 @@ import java.util.Map;
             NodeCommand.Undrain.class,
             RestartCommand.class,
             NodeCommand.Log.class,
+            RejoinCommand.class,
             ResetCommand.class
         })
 public final class NodeCommand extends CommandGroup {

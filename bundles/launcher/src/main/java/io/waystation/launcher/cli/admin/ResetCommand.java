@@ -7,6 +7,7 @@ import io.waystation.launcher.home.ExitCode;
 import io.waystation.launcher.home.Home;
 import io.waystation.launcher.home.NodeLock;
 import io.waystation.launcher.home.StartException;
+import io.waystation.launcher.node.DataOwner;
 import io.waystation.launcher.node.Node;
 import io.waystation.launcher.node.NodeReset;
 
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 import java.io.IOException;
@@ -36,6 +38,13 @@ final class ResetCommand implements Callable<Integer> {
             description = "Lets the node create a new cluster, because its peers are gone.")
     private boolean isNewCluster;
 
+    @Option(
+            names = "--standalone",
+            description =
+                    "Makes it a new standalone node, and removes the cluster and the site from its"
+                            + " settings.")
+    private boolean isStandalone;
+
     @Option(names = "--dry-run", description = "Shows what would be moved.")
     private boolean isDryRun;
 
@@ -48,8 +57,18 @@ final class ResetCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         Home home = GlobalOptions.of(spec).home().requireAccess();
         Settings settings = Settings.load(home.settings(), Map.of());
+        if (isStandalone && isNewCluster) {
+            throw new ParameterException(
+                    Objects.requireNonNull(spec).commandLine(),
+                    "--standalone excludes --new-cluster");
+        }
+        boolean isClustered = !settings.list("cluster.nodes").isEmpty();
+        DataOwner owner = new DataOwner(home);
+        if (!isClustered && !isStandalone) {
+            owner.require(settings);
+        }
         if (!Files.isDirectory(home.data())
-                || ((String[]) settings.value("cluster.nodes")).length == 0) {
+                || !(isClustered || (isStandalone && owner.isShared()))) {
             throw new StartException(home.root() + " is not the home of a cluster node");
         }
         try (NodeLock _ = NodeLock.tryAcquire(home).orElseThrow(() -> Node.alreadyRunning(home))) {
@@ -66,6 +85,13 @@ final class ResetCommand implements Callable<Integer> {
             }
             if (!isConfirmed) {
                 throw new StartException("Nothing was changed. Add --yes to reset this node.");
+            }
+            if (isStandalone) {
+                reset.runForStandalone(settings.text("node.id"));
+                print(
+                        "Start the node and set it up. Its messages are in 'waystation quarantine"
+                                + " list'. Decommission or replace it in its former cluster.\n");
+                return ExitCode.OK;
             }
             reset.run(settings.text("node.id"), isNewCluster);
         }

@@ -11,6 +11,7 @@ import io.waystation.launcher.home.Home;
 import io.waystation.launcher.home.Installation;
 import io.waystation.launcher.home.NodeLock;
 import io.waystation.launcher.home.StartException;
+import io.waystation.launcher.node.DataOwner;
 import io.waystation.launcher.node.Restore;
 import io.waystation.launcher.node.StoredBackups;
 import io.waystation.spi.access.ClientAccess;
@@ -100,7 +101,9 @@ final class RestoreCommand implements Callable<Integer> {
             description = "Verifies and shows the result without changing anything.")
     private boolean isDryRun;
 
-    @Option(names = "--replace", description = "Deletes the node's existing data.")
+    @Option(
+            names = "--replace",
+            description = "Moves the node's existing messages to the quarantine.")
     private boolean replace;
 
     @Option(names = "--json", description = "Prints JSON instead of a table.")
@@ -121,6 +124,7 @@ final class RestoreCommand implements Callable<Integer> {
         }
         Home home = GlobalOptions.of(spec).home();
         Restore listed = new Restore(home, Settings.load(home.settings(), settings.overrides()));
+        new DataOwner(home).require(listed.settings());
         List<Backup> all = read(Stream.concat(Stream.of(directory), additional.stream()));
         if (!Boolean.FALSE.equals(withSettings)) {
             StoredBackups.checkSettings(directory);
@@ -153,8 +157,8 @@ final class RestoreCommand implements Callable<Integer> {
         if (!replace && !isDryRun && !replaced.isEmpty()) {
             throw new StartException(
                     replaced.getFirst()
-                            + " holds data. Nothing was changed: use --replace to delete it, or"
-                            + " --dry-run to preview");
+                            + " holds data. Nothing was changed: use --replace to move it to the"
+                            + " quarantine, or --dry-run to preview");
         }
         BackupSettings saved = savedSettings(listed);
         Map<String, String> configuration = saved == null ? Map.of() : saved.configuration();

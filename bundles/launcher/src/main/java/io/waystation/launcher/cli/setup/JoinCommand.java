@@ -62,12 +62,16 @@ public final class JoinCommand implements Callable<Integer> {
             description = "Shows the settings that would change, without joining.")
     private boolean isDryRun;
 
+    /** Returns the token that an argument names. */
+    static String read(String argument) throws IOException {
+        return argument.equals("-")
+                ? new String(System.in.readAllBytes(), StandardCharsets.UTF_8)
+                : argument;
+    }
+
     @Override
     public Integer call() throws IOException {
-        String text =
-                joinToken.equals("-")
-                        ? new String(System.in.readAllBytes(), StandardCharsets.UTF_8)
-                        : joinToken;
+        String text = read(joinToken);
         List<SettingsFile.Entry> entries = new ArrayList<>();
         entries.add(new SettingsFile.Entry(SetupAnswers.JOIN_TOKEN, text, "JOIN_TOKEN"));
         entries.add(new SettingsFile.Entry("node.id", name, "--name"));

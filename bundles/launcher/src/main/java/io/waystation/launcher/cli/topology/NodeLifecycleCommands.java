@@ -84,6 +84,22 @@ public final class NodeLifecycleCommands {
     }
 
     @Command(
+            name = "confirm-settings",
+            description = {
+                "Accepts the weaker security settings in a node's file.",
+                "They take effect at the node's next start."
+            })
+    public static final class ConfirmSettings extends PlannedCommand {
+        @Parameters(paramLabel = "NODE", description = "Name of the node.")
+        private String name = "";
+
+        @Override
+        public void run(ApiClient client) {
+            execute(client, path(name, "confirm-settings"), Map.of());
+        }
+    }
+
+    @Command(
             name = "change",
             description = {"Changes a node's zone or roles, and restarts it."})
     public static final class Change extends PlannedCommand {

@@ -133,7 +133,7 @@ public final class Backup {
 
     /**
      * Restores the backup into a store's directory. Existing data is kept if the restore fails, and
-     * is deleted only once the complete copy is in place.
+     * moves to the quarantine once the complete copy is in place.
      *
      * @param replaces whether an existing store may be replaced
      * @throws WaystationException ({@code ERROR}) if a store exists and may not be replaced, the
@@ -156,13 +156,13 @@ public final class Backup {
             Directories.delete(staging);
             content.writeTo(staging);
             if (replaces || Directories.list(store).isEmpty()) {
-                Directories.delete(old);
                 if (Files.exists(store)) {
+                    retainReplaced(store);
                     DurableFiles.move(store, old);
                 }
             }
             DurableFiles.move(staging, store);
-            Directories.delete(old);
+            retainReplaced(store);
         } catch (IOException e) {
             Directories.delete(staging);
             throw new WaystationException(
@@ -172,7 +172,8 @@ public final class Backup {
 
     /**
      * Checks that no restore into a store's directory was interrupted. Call it before opening the
-     * store, which would otherwise start empty after such an interruption.
+     * store, which would otherwise start empty after such an interruption. If only the last step is
+     * missing, this method completes it.
      *
      * @throws WaystationException ({@code FATAL}) if a restore was interrupted
      */
@@ -186,6 +187,25 @@ public final class Backup {
                             + " was interrupted. Run 'waystation backup restore' again; until then,"
                             + " the previous data stays in "
                             + old);
+        }
+        try {
+            retainReplaced(store);
+        } catch (IOException e) {
+            throw new WaystationException(
+                    Category.FATAL, "Cannot move " + old + " to the quarantine: " + e, e);
+        }
+    }
+
+    /** Gives a replaced store the name under which the broker lists it in the quarantine. */
+    private static void retainReplaced(Path store) throws IOException {
+        Path old = replaced(store);
+        if (Directories.list(old).isEmpty()) {
+            DurableFiles.delete(old);
+        } else {
+            DurableFiles.move(
+                    old,
+                    Directories.firstUnused(
+                            Directories.parent(store), store.getFileName() + ".restored-"));
         }
     }
 

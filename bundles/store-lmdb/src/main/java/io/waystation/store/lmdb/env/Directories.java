@@ -10,6 +10,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -50,6 +51,15 @@ public final class Directories {
     public static Path parent(Path path) {
         Path parent = path.toAbsolutePath().getParent();
         return parent == null ? path : parent;
+    }
+
+    /** Returns the path in a directory that has the prefix and the lowest unused number. */
+    public static Path firstUnused(Path directory, String prefix) {
+        return IntStream.iterate(1, number -> number + 1)
+                .mapToObj(number -> directory.resolve(prefix + number))
+                .filter(path -> !Files.exists(path))
+                .findFirst()
+                .orElseThrow();
     }
 
     /** Deletes a directory recursively, if it exists. */

@@ -1,0 +1,62 @@
+package io.waystation.management.topology;
+
+import io.waystation.management.rpc.NodeCall;
+import io.waystation.management.rpc.NodeCalls;
+import io.waystation.spi.alarm.NodeAlarmSource;
+import io.waystation.spi.alarm.ReplicaAlarm;
+import io.waystation.spi.transport.NodeTransport;
+
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/**
+ * Reports the values that the launcher keeps in force because this node's settings file would
+ * weaken security, and passes an operator's confirmation on to it. Thread-safe.
+ */
+@Component(service = NodeAlarmSource.class, immediate = true)
+public final class HeldSettings implements NodeAlarmSource {
+    /** The kind of the alarm. Its subject is the node. */
+    public static final String ALARM = "SECURITY_CHANGE_HELD";
+
+    static final NodeCall<String, Held> READ =
+            new NodeCall<>("topology.heldSettings", String.class, Held.class).readOnly();
+    static final NodeCall<String, Held> CONFIRM =
+            new NodeCall<>("topology.confirmSettings", String.class, Held.class);
+
+    /** The held values by key. None is a secret. */
+    record Held(Map<String, String> values) {}
+
+    private final Supplier<Map<String, String>> held;
+    private final String node;
+
+    @Activate
+    public HeldSettings(
+            @Reference(target = "(waystation.node=settings-held)")
+                    Supplier<Map<String, String>> held,
+            @Reference(target = "(waystation.node=settings-confirm)")
+                    Supplier<Map<String, String>> confirm,
+            @Reference NodeCalls calls,
+            @Reference NodeTransport transport) {
+        this.held = held;
+        node = transport.self().value();
+        calls.serve(READ, _ -> new Held(held.get()));
+        calls.serve(CONFIRM, _ -> new Held(confirm.get()));
+    }
+
+    @Override
+    public List<ReplicaAlarm> alarms() {
+        Map<String, String> values = held.get();
+        if (values.isEmpty()) {
+            return List.of();
+        }
+        String message =
+                "The settings file of node %s would weaken security, so %s stays in force. If that is intended, run 'waystation node confirm-settings %s'. Otherwise correct the file and restart the node."
+                        .formatted(node, values, node);
+        return List.of(new ReplicaAlarm(ALARM, node, values.size(), message));
+    }
+}

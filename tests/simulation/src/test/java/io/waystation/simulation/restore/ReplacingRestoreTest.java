@@ -1,0 +1,60 @@
+package io.waystation.simulation.restore;
+
+import io.waystation.simulation.embedded.EmbeddedNode;
+import io.waystation.simulation.restore.TestCluster.Shape;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+/** Tests that the restore of a node backup keeps the messages that it replaces. */
+@Tag("full")
+@Tag("simulation")
+final class ReplacingRestoreTest {
+    @ParameterizedTest
+    @CsvSource({"LISTED,command", "STANDALONE,command", "STANDALONE,api"})
+    void storesAndEarlierQuarantinesAreKept(Shape shape, String route, @TempDir Path directory)
+            throws Exception {
+        try (TestCluster cluster =
+                new TestCluster(directory, shape, 1, Map.of("broker.minInSync", "1"))) {
+            EmbeddedNode node = cluster.nodes.getFirst();
+            Path backup = directory.resolve("backup");
+            cluster.send("saved");
+            cluster.backUpNode(backup);
+
+            for (String body : List.of("first", "second")) {
+                cluster.send(body);
+                if (route.equals("api")) {
+                    cluster.admin()
+                            .post(
+                                    "/backups/restore",
+                                    Map.of(
+                                            "folder",
+                                            backup.resolve("g1").toString(),
+                                            "group",
+                                            "g1"));
+                    node.stop();
+                } else {
+                    node.stop();
+                    node.execute("backup", "restore", backup.toString(), "--replace");
+                }
+                cluster.start(0);
+            }
+
+            cluster.send("later");
+            cluster.assertMessages("saved", "later");
+            cluster.await(
+                    "both replaced stores",
+                    () ->
+                            node.api()
+                                    .get("/quarantine")
+                                    .findValuesAsText("messages")
+                                    .equals(List.of("2", "2")));
+        }
+    }
+}
