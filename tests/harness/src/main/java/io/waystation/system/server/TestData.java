@@ -17,8 +17,8 @@ import java.util.stream.Stream;
 /**
  * A JUnit extension that deletes the node directories of a test class if the class passed. If it
  * failed, the directories are kept for their logs. The extension also prints how many nodes each
- * class started, for the {@code tests/qualify} report. JUnit loads it as a service. Test classes must
- * run one at a time. Thread-safe.
+ * class started, for the {@code tests/qualify} report. JUnit loads it as a service. Test classes
+ * must run one at a time. Thread-safe.
  */
 public final class TestData implements TestWatcher, AfterAllCallback {
     private static final Set<Path> DIRECTORIES = ConcurrentHashMap.newKeySet();
