@@ -16,6 +16,11 @@ import io.waystation.spi.topology.Topology;
  */
 public record MetadataSnapshot(long version, ControllerState state) {
 
+    /** Returns the recovery epoch, which rises with each {@code cluster recover}. */
+    public long epoch() {
+        return state.voters().recovery();
+    }
+
     public Topology topology() {
         return state.topology();
     }

@@ -9,17 +9,16 @@ import org.jspecify.annotations.Nullable;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Holds the newest response from the controller leader. Responses are ordered by request number,
- * not by revision, because revisions decrease when the controller is recovered or restored.
- * Revisions are used only to detect a response from a deposed leader. Thread-safe.
+ * Holds the newest response from the controller leader. Responses are ordered by recovery epoch,
+ * then by revision. A controller can also lose data without a recovery, so an older state is
+ * accepted once no newer one arrives any more. Thread-safe.
  */
 final class LatestSnapshot {
 
     /**
-     * The period after an accepted response during which responses with a lower revision are
-     * ignored. They are assumed to come from a deposed leader, which steps down within this period.
-     * After it, a lower revision means that the controller has lost data, and the response is
-     * accepted.
+     * The period after an accepted response during which responses with an older state are ignored.
+     * They are assumed to come from a deposed leader, which steps down within this period. After
+     * it, an older state means that the controller has lost data, and the response is accepted.
      */
     static final long DEPOSED_LEADER_NS = TimeUnit.SECONDS.toNanos(2);
 
@@ -73,6 +72,10 @@ final class LatestSnapshot {
     }
 
     private static boolean isBehind(ControllerState state, MetadataSnapshot current) {
+        long epoch = state.voters().recovery();
+        if (epoch != current.epoch()) {
+            return epoch < current.epoch();
+        }
         return state.topology().revision() < current.topology().revision()
                 || state.configuration().revision() < current.configuration().revision()
                 || state.keyValues().revision() < current.keyValues().revision();

@@ -5,7 +5,7 @@
  * response is newer than the current snapshot, and assigns the version. Each {@link
  * ListenerSubscription} passes the latest snapshot to its listener under a lock of its own, on a
  * virtual thread or on the thread that requested a refresh. Nothing here runs on the controller's
- * executor, and nothing is stored: each listener keeps its own durable copy.
+ * executor, and nothing is stored: the management bundle keeps the node's image.
  */
 @NullMarked
 package io.waystation.controller.metadata;

@@ -10,6 +10,7 @@ import io.waystation.controller.ControllerState;
 import io.waystation.controller.KeyValues;
 import io.waystation.controller.ReplaceConfiguration;
 import io.waystation.controller.Revision;
+import io.waystation.controller.VoterSet;
 import io.waystation.controller.admin.MetadataListener;
 import io.waystation.controller.admin.MetadataSnapshot;
 import io.waystation.controller.admin.MetadataSource.Subscription;
@@ -175,7 +176,19 @@ final class MetadataLoaderTest {
     }
 
     @Test
-    void recoveredControllerIsFollowedAlthoughItsRevisionsAreLower() {
+    void theRecoveryEpochOrdersBeforeTheRevision() {
+        VoterSet recovered = new VoterSet(1L << VoterSet.RECOVERY_SHIFT, Map.of());
+        loader.subscribe("test", recorder);
+        poll(state(5));
+        poll(
+                ControllerState.of(List.of(), Configuration.EMPTY, recovered)
+                        .with(state(3).keyValues()));
+        poll(state(9));
+        assertEquals(List.of(5L, 3L), recorder.revisions);
+    }
+
+    @Test
+    void rolledBackControllerIsFollowedAlthoughItsRevisionsAreLower() {
         loader.subscribe("test", recorder);
         poll(state(5));
         nowNs.set(LatestSnapshot.DEPOSED_LEADER_NS - 1);

@@ -17,7 +17,7 @@ import java.nio.file.Path;
 record AccessMarker(Path file) {
     private static final Logger LOG = LoggerFactory.getLogger(AccessMarker.class);
 
-    boolean isSet() {
+    private boolean isSet() {
         return Files.exists(file);
     }
 

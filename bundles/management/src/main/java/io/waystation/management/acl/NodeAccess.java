@@ -1,25 +1,20 @@
 package io.waystation.management.acl;
 
 import io.waystation.controller.KeyValues;
-import io.waystation.controller.admin.MetadataListener;
-import io.waystation.controller.admin.MetadataSnapshot;
-import io.waystation.controller.admin.MetadataSource.Subscription;
 import io.waystation.management.ManagementException;
 import io.waystation.management.alert.Setting;
 import io.waystation.management.audit.ClientAudit;
 import io.waystation.management.certificate.CertificateFiles;
 import io.waystation.management.certificate.NodeCertificates;
+import io.waystation.management.metadata.NodeMetadata;
 import io.waystation.management.quota.StoredQuotas;
 import io.waystation.management.rpc.NodeCalls;
 import io.waystation.management.secrets.NodeSecrets;
-import io.waystation.management.state.Controller;
+import io.waystation.management.state.BrokerEntries;
 import io.waystation.management.state.KeyValueCache;
-import io.waystation.management.state.LocalCopy;
-import io.waystation.management.state.PeriodicRefresh;
 import io.waystation.management.state.SecretCipher;
 import io.waystation.management.state.SecretFeature;
 import io.waystation.management.state.SecretView;
-import io.waystation.management.state.ValueFile;
 import io.waystation.spi.access.AccessRules;
 import io.waystation.spi.access.ClientAccess;
 import io.waystation.spi.access.ClientChange;
@@ -30,6 +25,7 @@ import io.waystation.spi.certificate.ClientCertificates;
 import io.waystation.spi.store.BackupSettings;
 import io.waystation.wire.Credentials;
 
+import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -47,15 +43,12 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
  * Provides the client access rules and rate limits on this node. Runs on every node, with or
- * without a console. The rules are cached in a file, so that the broker has them before other
- * components start and while the controller has no leader. The authoritative copy is in the
- * controller, or in the console's store on a standalone node. Thread-safe.
+ * without a console. The rules come from the node's image, so the broker has them before other
+ * components start and while the controller has no leader. Thread-safe.
  *
  * <p>Losing files never turns access control off. An {@link AccessMarker} outside the data
  * directory records that it is on. If the marker exists but the client users are missing, the node
@@ -68,7 +61,6 @@ import java.util.stream.Stream;
 public final class NodeAccess implements ClientAccess, NodeAlarmSource {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeAccess.class);
-    private static final String CACHE_FILE = "client-access";
 
     private static final String USERS_MISSING =
             "Access control is on, but this node's client users are missing or damaged, so it"
@@ -92,44 +84,32 @@ public final class NodeAccess implements ClientAccess, NodeAlarmSource {
     private final CertificateFiles certificateFiles;
     private final NodeCertificates certificates =
             new NodeCertificates(InstantSource.system(), name -> rules().users().containsKey(name));
-    private final Runnable startManagement;
-    private final boolean isStandalone;
+    private final KeyValueCache store;
+    private final Runnable unfollow;
     private final ClientAudit audit;
     private final AccessTable table = new AccessTable(InstantSource.system());
 
-    /** The subscription to the controller's state; empty on a standalone node. */
-    private final Optional<Subscription> subscription;
-
-    /**
-     * Periodically reloads the rules from the console's key-value store. Runs only on a standalone
-     * node.
-     */
-    private final PeriodicRefresh standaloneRefresh =
-            new PeriodicRefresh("client-access", this::refreshStandalone);
-
-    /**
-     * Whether the import of a restored backup was still pending at the previous controller
-     * snapshot.
-     */
-    private volatile boolean wasRestoring;
-
-    private volatile AccessRules rules = AccessRules.NONE;
+    private volatile AccessRules rules = new AccessRules(true, Map.of());
     private volatile List<RateLimit> rateLimits = List.of();
     private volatile boolean acceptsSofaMqSignature;
     private volatile Optional<String> lockout = Optional.empty();
     private volatile Optional<Credentials> own = Optional.empty();
 
     // The following fields are guarded by this.
-    private final LocalCopy copy;
+
     private final SecretCipher.Reader secrets;
 
-    /** The store from which the copy was last updated. */
-    private KeyValues applied = KeyValues.EMPTY;
+    /** The entries of a restored backup, which apply until it is imported; otherwise null. */
+    private @Nullable KeyValues restored;
 
-    /** The decrypted entries of the copy. */
-    private Map<String, String> plain = Map.of();
+    /** The entries from which the rules were last selected. */
+    private @Nullable KeyValues applied;
 
-    private Supplier<KeyValues> standaloneStore = () -> KeyValues.EMPTY;
+    /** The {@link BrokerEntries} in force. */
+    private SecretView inForce = SecretView.EMPTY;
+
+    private boolean areFilesDue;
+    private String lastProblem = "";
 
     /**
      * The node settings that this component reads. Declarative Services maps {@code _} in a method
@@ -138,69 +118,38 @@ public final class NodeAccess implements ClientAccess, NodeAlarmSource {
     public @interface Settings {
         /** The absolute path of the node's data directory. */
         String data_folder();
-
-        String[] cluster_nodes();
     }
 
     @Activate
-    public NodeAccess(Settings settings, BundleContext context, @Reference NodeSecrets secrets) {
+    public NodeAccess(
+            Settings settings,
+            BundleContext context,
+            @Reference NodeSecrets secrets,
+            @Reference NodeMetadata metadata) {
         this(
                 Path.of(settings.data_folder()),
-                settings.cluster_nodes().length == 0,
-                listener -> new Controller(context).subscribe("the client users", listener),
+                metadata.store(),
                 () -> NodeCalls.activateHandlers(context),
                 secrets.cipher());
-        if (isStandalone) {
-            standaloneRefresh.start();
-        }
     }
 
-    /**
-     * Creates an instance without starting the periodic refresh.
-     *
-     * @param data the node's data directory
-     * @param controller subscribes a listener to the controller's state; unused on a standalone
-     *     node
-     */
-    NodeAccess(
-            Path data, boolean isStandalone, Function<MetadataListener, Subscription> controller) {
-        this(data, isStandalone, controller, () -> {}, SecretCipher.disabled());
-    }
-
-    private NodeAccess(
-            Path data,
-            boolean isStandalone,
-            Function<MetadataListener, Subscription> controller,
-            Runnable startManagement,
-            SecretCipher cipher) {
+    NodeAccess(Path data, KeyValueCache store, Runnable startManagement, SecretCipher cipher) {
         // In a cluster, start the management service when an audit entry has been spooled to a
         // file. Only that service replicates audit records to other nodes.
         audit =
                 new ClientAudit(
-                        data, InstantSource.system(), isStandalone ? () -> {} : startManagement);
+                        data,
+                        InstantSource.system(),
+                        store.isStandalone() ? () -> {} : startManagement);
         this.data = data;
-        this.isStandalone = isStandalone;
-        this.startManagement = startManagement;
+        this.store = store;
         marker = new AccessMarker(data.resolveSibling(ClientAccess.MARKER));
         certificateFiles = new CertificateFiles(data);
         nodeKeys = new NodeKeysFile(data);
-        Map<String, String> cached;
-        // The key can arrive on another thread as soon as the copy has been opened.
-        synchronized (this) {
-            secrets = cipher.reader(this::reopen);
-            cached = isRestoring(data) ? read() : certificateFiles.reconcile(read());
-            copy = new LocalCopy(cached, this::publish, this::write);
-            publish(cached);
-        }
-        wasRestoring = isRestoring(data);
-        if (wasRestoring) {
-            write(cached);
-        } else if (rules.isOn() && lockout.isEmpty()) {
-            marker.set();
-        }
-        restoreNodeKeys();
-        subscription =
-                isStandalone ? Optional.empty() : Optional.of(controller.apply(this::onSnapshot));
+        // With a reader of its own, another feature's damaged secret does not lock clients out.
+        secrets = cipher.reader(this::reopen);
+        restored = isRestoring(data) ? entries(readRestored()) : null;
+        unfollow = store.follow(this::update);
     }
 
     @Override
@@ -285,133 +234,73 @@ public final class NodeAccess implements ClientAccess, NodeAlarmSource {
     }
 
     /**
-     * Connects this component to the console's key-value store. If the store has lost the client
-     * users, they are restored from this node's cached copy. From then on, a standalone node reads
-     * its rules from that store. Any change that is made through it, also by a restore or by the
-     * other site, is in force on this node before the call returns.
+     * Stores the rules with which this node has started after a loss of its image. Call it before
+     * the first change, such as a new administrator, which would otherwise turn access control off.
      */
-    public void follow(KeyValueCache console) {
-        synchronized (this) {
-            // The copy still has discarded users if the node stopped right after the discard.
-            if (!isRestoring(data)
-                    && !SecretFeature.discardedIn(console.current())
-                            .contains(SecretFeature.CLIENT_USERS)
-                    && !StoredClientUsers.of(copy.values()).isEmpty()
-                    && StoredClientUsers.of(console.view().stored().values()).isEmpty()
-                    && (isStandalone || console.current().revision() == 0)) {
-                restoreTo(console);
-            }
-            if (!isRestoring(data)) {
-                certificates.restoreTo(console, copy.values());
-            }
-            if (isStandalone) {
-                standaloneStore = () -> console.view().stored();
-            }
+    public void storeStartupRules() {
+        SecretView view = store.view();
+        boolean lacksNodeUser =
+                rules.isOn()
+                        && own.isEmpty()
+                        && !view.isLocked()
+                        && !SecretFeature.discardedIn(view.stored())
+                                .contains(SecretFeature.CLIENT_USERS);
+        boolean areUnstored =
+                view.stored().revision() == 0
+                        && !BrokerEntries.select(view.stored().values()).isEmpty();
+        if (isRestoring(data) || !(lacksNodeUser || areUnstored)) {
+            return;
         }
-        console.onChange(
-                keys -> {
-                    if (keys.stream().anyMatch(BrokerEntries::includes)) {
-                        refresh();
-                    }
-                });
-        if (isStandalone) {
-            standaloneRefresh.tryNow();
-        }
-    }
-
-    private void restoreTo(KeyValueCache console) {
-        if (isStandalone) {
+        if (store.isStandalone()) {
             LOG.error(
                     "The stored accounts, API tokens and console settings are missing. Restore them"
                         + " with 'waystation backup restore --settings', or create an administrator"
                         + " with 'waystation setup'. Access control is unchanged");
         }
-        SecretView view = open(copy.values());
-        console.restoreLocally(
-                view.isLocked()
-                        ? copy.values()
-                        : ClientUserChanges.withNode(view.plain().values(), copy.values()));
+        store.restoreLocally(
+                lacksNodeUser
+                        ? ClientUserChanges.withNode(view.plain().values(), Map.of())
+                        : Map.of());
     }
 
-    private void refreshStandalone() {
-        if (lockout.isPresent() || certificates.areMissing()) {
-            // The client users are missing, so all clients are rejected. Start the management
-            // service, which otherwise starts only on demand, to recover them from its
-            // authoritative copy.
-            startManagement.run();
+    private synchronized void update() {
+        if (restored != null && !isRestoring(data)) {
+            restored = null;
         }
-        refresh();
-    }
-
-    /**
-     * Reloads the access rules from the authoritative copy, and writes them to the cache file if
-     * they have changed.
-     *
-     * @throws ManagementException FAILED if the controller has no leader or the cache file cannot
-     *     be written
-     */
-    public void refresh() {
-        if (isRestoring(data)) {
-            return;
-        }
-        if (subscription.isEmpty()) {
-            synchronized (this) {
-                apply(standaloneStore.get());
+        KeyValues shared = restored == null ? store.image().documents() : restored;
+        if (!shared.equals(applied)) {
+            KeyValues selected = entries(BrokerEntries.select(shared.values()));
+            if (applied == null || !selected.equals(inForce.stored())) {
+                publish(selected);
             }
-            return;
         }
-        if (wasRestoring) {
-            // Refresh twice, because onSnapshot() ignores the first snapshot after a restore.
-            subscription.get().refresh();
-        }
-        subscription.get().refresh();
-    }
-
-    private void onSnapshot(MetadataSnapshot snapshot) {
-        // Ignore snapshots during the import of a restored backup. Also ignore the first one
-        // afterwards, because it may have been fetched before the import completed.
-        boolean isRestoring = isRestoring(data);
-        if (!isRestoring && !wasRestoring) {
-            apply(snapshot.keyValues());
-        }
-        wasRestoring = isRestoring;
-    }
-
-    private synchronized void apply(KeyValues shared) {
-        // Keep the cached rules while the shared store is still empty (revision 0). This happens
-        // until a formerly standalone node has imported its users into the new cluster.
-        boolean isNew = shared.revision() > 0 && !shared.equals(applied);
-        applied = KeyValues.EMPTY;
-        copy.update(isNew ? BrokerEntries.select(shared.values()) : copy.values());
         applied = shared;
+        // A lockout that is only assumed must end when the image is put back.
+        if (areFilesDue && (lockout.isEmpty() || shared.revision() > 0)) {
+            writeFiles();
+        }
     }
 
-    private SecretView open(Map<String, String> stored) {
-        return secrets.open(new KeyValues(0, stored, List.of()));
+    private static KeyValues entries(Map<String, String> values) {
+        return new KeyValues(0, values, List.of());
     }
 
     private synchronized void reopen() {
-        publish(copy.values());
-        restoreNodeKeys();
+        applied = null;
+        update();
     }
 
-    /** Writes the credentials of local commands again, because they may be lost with the key. */
-    private synchronized void restoreNodeKeys() {
+    private void publish(KeyValues selected) {
+        inForce = secrets.open(selected);
         try {
-            if (NodeKeysFile.isOutsideData(copy.values())) {
-                own.ifPresent(keys -> nodeKeys.write(keys, copy.values()));
-                certificateFiles.write(plain);
-            }
-        } catch (ManagementException e) {
-            LOG.warn("{}", e.getMessage());
+            rules = use(inForce);
+        } catch (RuntimeException e) {
+            // The message could quote a secret key.
+            LOG.error("The stored client users are malformed: {}", e.getClass().getName());
+            rules = use(secrets.open(entries(StoredClientUsers.control(true))));
         }
-    }
-
-    private void publish(Map<String, String> stored) {
-        SecretView view = open(stored);
-        rules = use(view);
-        plain = view.plain().values();
-        certificates.apply(plain);
+        certificates.apply(inForce.plain().values());
+        areFilesDue = true;
     }
 
     private AccessRules use(SecretView view) {
@@ -433,15 +322,25 @@ public final class NodeAccess implements ClientAccess, NodeAlarmSource {
         return table.update(values);
     }
 
-    private void write(Map<String, String> values) {
+    /** Updates the markers, and the credentials of local commands. */
+    private void writeFiles() {
+        Map<String, String> values = inForce.stored().values();
         if (StoredClientUsers.isOn(values)) {
             marker.set();
         } else {
             marker.clear();
         }
-        certificateFiles.write(plain);
-        ValueFile.write(data.resolve(CACHE_FILE), values);
-        own.ifPresent(keys -> nodeKeys.write(keys, values));
+        certificateFiles.write(inForce.plain().values());
+        try {
+            own.ifPresent(keys -> nodeKeys.write(keys, values));
+            areFilesDue = false;
+            lastProblem = "";
+        } catch (ManagementException e) {
+            if (!e.toString().equals(lastProblem)) {
+                LOG.warn("{}; will retry", e.getMessage());
+            }
+            lastProblem = e.toString();
+        }
     }
 
     /**
@@ -453,19 +352,13 @@ public final class NodeAccess implements ClientAccess, NodeAlarmSource {
     }
 
     /**
-     * Reads the cached rules. If they are unreadable, returns rules that reject all clients until
-     * the next successful refresh.
+     * Reads a restored backup's entries. If they are unreadable, returns rules that refuse all
+     * clients.
      */
-    private Map<String, String> read() {
-        boolean isRestored = isRestoring(data);
-        Path file = data.resolve(isRestored ? BackupSettings.PENDING : CACHE_FILE);
+    private Map<String, String> readRestored() {
+        Path file = data.resolve(BackupSettings.PENDING);
         try {
-            Map<String, String> values =
-                    isRestored
-                            ? BrokerEntries.select(BackupSettings.read(file, "").values())
-                            : readCopy(file);
-            AccessRules unused = StoredClientUsers.rules(open(values).plain().values());
-            return values;
+            return BackupSettings.read(file, "").values();
         } catch (IOException | RuntimeException e) {
             LOG.error(
                     "Failed to read {}; clients are rejected until it is refreshed: {}",
@@ -475,24 +368,9 @@ public final class NodeAccess implements ClientAccess, NodeAlarmSource {
         }
     }
 
-    private Map<String, String> readCopy(Path file) throws IOException {
-        Map<String, String> values = BrokerEntries.select(ValueFile.read(file));
-        boolean hadUsers = marker.isSet() || (Files.notExists(file) && nodeKeys.existsInData());
-        if (StoredClientUsers.of(values).isEmpty() && hadUsers) {
-            throw new IOException("the file is missing or empty");
-        }
-        if (!StoredClientUsers.isOn(values)) {
-            // Remove a stale marker. After a downgrade, the previous release may have turned access
-            // control off without deleting the marker file.
-            marker.clear();
-        }
-        return values;
-    }
-
     @Deactivate
     public void close() {
-        subscription.ifPresent(Subscription::close);
-        standaloneRefresh.close();
+        unfollow.run();
         secrets.close();
         audit.close();
     }

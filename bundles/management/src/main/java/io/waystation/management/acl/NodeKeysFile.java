@@ -5,7 +5,6 @@ import io.waystation.spi.secret.KeyRing;
 import io.waystation.spi.secret.SecretsKey;
 import io.waystation.wire.Credentials;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 
@@ -17,12 +16,8 @@ record NodeKeysFile(Path data) {
     private static final String NAME = "client-keys";
 
     /** Returns whether the client users are encrypted, given their stored form. */
-    static boolean isOutsideData(Map<String, String> stored) {
+    private static boolean isOutsideData(Map<String, String> stored) {
         return stored.values().stream().anyMatch(SecretsKey::isEncrypted);
-    }
-
-    boolean existsInData() {
-        return Files.exists(data.resolve(NAME));
     }
 
     void write(Credentials keys, Map<String, String> stored) {

@@ -1,19 +1,16 @@
 package io.waystation.management.acl;
 
 import io.waystation.controller.DocumentType;
-import io.waystation.spi.access.AccessRules;
 import io.waystation.spi.access.ClientAccess;
 import io.waystation.spi.access.ClientRights;
 
 import org.jspecify.annotations.Nullable;
 
-import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -127,18 +124,6 @@ final class StoredClientUsers {
 
     private StoredClientUsers() {}
 
-    /** Returns whether an entry of the shared store concerns client access. */
-    static boolean isOwn(String key) {
-        return key.startsWith(USER) || key.equals(CONTROL);
-    }
-
-    /** Returns the entries of the shared store that concern client access. */
-    static Map<String, String> of(Map<String, String> shared) {
-        Map<String, String> own = new TreeMap<>(shared);
-        own.keySet().removeIf(key -> !isOwn(key));
-        return own;
-    }
-
     static boolean isOn(Map<String, String> shared) {
         return ON.equals(shared.get(CONTROL));
     }
@@ -217,10 +202,5 @@ final class StoredClientUsers {
                     "Too many permissions for one user; use prefixes that end in '*'");
         }
         return Map.of(USER + accessKey, text);
-    }
-
-    /** Returns the access rules that brokers enforce. */
-    static AccessRules rules(Map<String, String> shared) {
-        return new AccessTable(InstantSource.system()).update(shared);
     }
 }

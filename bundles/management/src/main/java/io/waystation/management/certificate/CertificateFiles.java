@@ -15,7 +15,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /**
  * A node's files for client certificates: a marker outside the data directory, which keeps them
@@ -26,20 +25,6 @@ import java.util.TreeMap;
  */
 public record CertificateFiles(Path data) {
     private static final Logger LOG = LoggerFactory.getLogger(CertificateFiles.class);
-
-    /**
-     * Reconciles the marker with the node's cached key-values at startup. Returns them, with the
-     * mode {@code required} if they have lost it.
-     */
-    public Map<String, String> reconcile(Map<String, String> cached) {
-        if (cached.containsKey(StoredCertificates.MODE) || !Files.exists(marker())) {
-            writeMarker(StoredCertificates.mode(cached) == CertificateMode.REQUIRED);
-            return cached;
-        }
-        Map<String, String> all = new TreeMap<>(cached);
-        all.put(StoredCertificates.MODE, CertificateMode.REQUIRED.label());
-        return all;
-    }
 
     /**
      * Updates the files from the shared key-values. A failure is only logged, because it must not

@@ -1,7 +1,6 @@
 package io.waystation.management.certificate;
 
 import io.waystation.controller.KeyValues;
-import io.waystation.management.state.KeyValueCache;
 import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.certificate.CertificateCheck;
 import io.waystation.spi.certificate.ClientCertificates;
@@ -114,19 +113,6 @@ public final class NodeCertificates implements ClientCertificates {
         }
     }
 
-    /**
-     * Writes this node's rules back to a store that has lost them. In a cluster, that lasts only if
-     * the controller's store is empty too.
-     *
-     * @param cached this node's copy of the key-values, with its secrets encrypted
-     */
-    public void restoreTo(KeyValueCache console, Map<String, String> cached) {
-        Map<String, String> stored = StoredCertificates.of(cached);
-        if (!stored.isEmpty() && StoredCertificates.of(console.current().values()).isEmpty()) {
-            console.restoreLocally(stored);
-        }
-    }
-
     Rules rules() {
         return rules;
     }
@@ -184,7 +170,7 @@ public final class NodeCertificates implements ClientCertificates {
     /**
      * Returns whether certificates are on, but this node lacks the CAs or the nodes' certificate.
      */
-    public boolean areMissing() {
+    private boolean areMissing() {
         Rules current = rules;
         return current.policy.mode() != CertificateMode.OFF
                 && (current.policy.authorities().isEmpty() || current.node.isEmpty());

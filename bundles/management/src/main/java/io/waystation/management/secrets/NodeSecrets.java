@@ -9,6 +9,7 @@ import io.waystation.management.state.Controller;
 import io.waystation.management.state.KeyValueCache;
 import io.waystation.management.state.SecretCipher;
 import io.waystation.management.state.SecretView;
+import io.waystation.management.state.ValueFile;
 import io.waystation.spi.alarm.NodeAlarmSource;
 import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.cluster.ClusterFeatures;
@@ -62,7 +63,7 @@ public final class NodeSecrets implements NodeAlarmSource {
     }
 
     private final Path data;
-    private final BundleContext context;
+
     private final ClusterFeatures features;
     private final KeyRing ring;
     private final KeyExchange exchange;
@@ -76,16 +77,13 @@ public final class NodeSecrets implements NodeAlarmSource {
     /** The last version of the store that had nothing to migrate. */
     private volatile KeyValues migrated = KeyValues.EMPTY;
 
-    /** Accessed only by the controller state listener. */
-    private boolean isCacheChecked;
-
     @Activate
     public NodeSecrets(
             Settings settings,
             BundleContext context,
             @Reference NodeTransport transport,
             @Reference NodeCalls calls) {
-        this.context = context;
+
         data = Path.of(settings.data_folder());
         features = transport.features();
         ring = new KeyRing(data);
@@ -117,6 +115,17 @@ public final class NodeSecrets implements NodeAlarmSource {
         return subscription.isPresent();
     }
 
+    /**
+     * Keeps the encrypted entries of a version in a file of its own, before secrets are deleted.
+     *
+     * @throws ManagementException FAILED if it cannot be written
+     */
+    void keepCopy(SecretView version) {
+        ValueFile.write(
+                data.resolve("management/discarded-secrets-" + version.stored().revision()),
+                version.encrypted());
+    }
+
     private void reopen() {
         SecretView unused = reader.open(latest);
     }
@@ -130,13 +139,7 @@ public final class NodeSecrets implements NodeAlarmSource {
             boolean unused =
                     controller.change(
                             view.stored().revision(),
-                            cipher.encrypt(view, due, FeatureLevel.V3, true));
-        } else if (!isCacheChecked && !view.keyId().isEmpty()) {
-            isCacheChecked = true;
-            // The management service starts on demand, and only it updates its files.
-            if (KeyValueCache.hasPlaintextSecrets(data.resolve("management"))) {
-                NodeCalls.activateHandlers(context);
-            }
+                            cipher.encrypt(view, due, features.level(), true));
         }
     }
 
@@ -146,6 +149,8 @@ public final class NodeSecrets implements NodeAlarmSource {
             return;
         }
         try {
+            // This also converts the files after a finalization.
+            store.refresh();
             if (!maintain(store.view()).isEmpty()) {
                 store.change(_ -> cipher.unprotected(store.view()));
             }

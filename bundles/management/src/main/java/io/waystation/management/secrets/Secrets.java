@@ -195,7 +195,7 @@ public final class Secrets {
                     }
                     store.changeStored(
                             view -> {
-                                store.keepCopy(view);
+                                node.keepCopy(view);
                                 return removal(view);
                             });
                     return readStatus();

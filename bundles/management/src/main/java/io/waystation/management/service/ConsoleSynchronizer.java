@@ -1,33 +1,25 @@
 package io.waystation.management.service;
 
-import io.waystation.controller.schema.Schema;
 import io.waystation.management.audit.AuditExchange;
 import io.waystation.management.audit.AuditStore;
-import io.waystation.management.state.Controller;
-import io.waystation.management.state.H2Database;
+import io.waystation.management.metadata.NodeMetadata;
 import io.waystation.management.state.KeyValueCache;
-import io.waystation.management.state.SecretCipher;
-import io.waystation.spi.alarm.NodeAlarmSource;
 import io.waystation.spi.env.BackgroundExecutor;
 import io.waystation.spi.transport.NodeTransport;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Stream;
 
 /**
  * Holds this node's copy of the state that all consoles share: accounts, settings and audit logs.
  * Accounts and settings follow the controller's state, and a background thread exchanges the audit
  * logs. Thread-safe.
  */
-public final class ConsoleSynchronizer implements AutoCloseable {
+final class ConsoleSynchronizer implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ConsoleSynchronizer.class);
 
@@ -48,7 +40,6 @@ public final class ConsoleSynchronizer implements AutoCloseable {
 
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
-    private final H2Database database;
     private final KeyValueCache keyValues;
     private final AuditStore audit;
     private final AuditExchange exchange;
@@ -63,28 +54,19 @@ public final class ConsoleSynchronizer implements AutoCloseable {
                     (_, e) -> LOG.error("Failed to synchronize console state", e));
 
     /**
-     * Opens this node's copy of the accounts, settings and audit logs.
+     * Opens this node's copy of the audit logs.
      *
      * @param nodes the number of nodes in the cluster; 0 for a standalone node
      */
     ConsoleSynchronizer(
-            Path directory,
-            int nodes,
-            Controller controller,
-            NodeTransport transport,
-            DutyElection duty,
-            SecretCipher cipher) {
+            NodeMetadata metadata, int nodes, NodeTransport transport, DutyElection duty) {
         this.duty = duty;
-        database = openDatabase(directory);
-        keyValues =
-                new KeyValueCache(
-                        database,
-                        nodes == 0 ? Optional.empty() : Optional.of(controller.keyValues()),
-                        cipher);
-        keyValues.useLimitsOf(transport.features());
+        keyValues = metadata.store();
         audit =
                 new AuditStore(
-                        database, transport.self().value(), AUDIT_RECORDS_MAX / Math.max(1, nodes));
+                        metadata.database(),
+                        transport.self().value(),
+                        AUDIT_RECORDS_MAX / Math.max(1, nodes));
         exchange = new AuditExchange(transport, audit, executor::execute);
         audit.onAppend(this::offerSoon);
     }
@@ -102,23 +84,8 @@ public final class ConsoleSynchronizer implements AutoCloseable {
                 });
     }
 
-    public static H2Database openDatabase(Path directory) {
-        return H2Database.open(
-                directory,
-                Schema.of(
-                        "management",
-                        Stream.of(KeyValueCache.SCHEMA, AuditStore.SCHEMA)
-                                .flatMap(List::stream)
-                                .toList()),
-                0);
-    }
-
     KeyValueCache keyValues() {
         return keyValues;
-    }
-
-    NodeAlarmSource alarms() {
-        return database.alarms();
     }
 
     AuditStore audit() {
@@ -157,7 +124,5 @@ public final class ConsoleSynchronizer implements AutoCloseable {
         if (!executor.abort(CLOSE_TIMEOUT)) {
             LOG.warn("A controller request is still in flight at shutdown");
         }
-        keyValues.close();
-        database.close();
     }
 }

@@ -17,6 +17,7 @@ import io.waystation.management.auth.Session;
 import io.waystation.management.cluster.RestartCoordinator;
 import io.waystation.management.config.NodeNetworks;
 import io.waystation.management.directory.Directory;
+import io.waystation.management.metadata.NodeMetadata;
 import io.waystation.management.monitoring.Monitoring;
 import io.waystation.management.oidc.OpenIdConnect;
 import io.waystation.management.plugin.ClusterPorts;
@@ -96,6 +97,7 @@ public final class Management {
             @Reference PluginExtensions extensions,
             @Reference NodeAccess access,
             @Reference NodeSecrets secrets,
+            @Reference NodeMetadata metadata,
             @Reference ClusterTopology topology,
             @Reference SiteConfigurations sites,
             @Reference NodeNetworks networks,
@@ -115,6 +117,7 @@ public final class Management {
                         extensions,
                         access,
                         secrets,
+                        metadata,
                         topology,
                         sites,
                         networks,

@@ -21,6 +21,7 @@ import io.waystation.management.config.NodeNetworks;
 import io.waystation.management.connect.Cluster;
 import io.waystation.management.connect.GroupReader;
 import io.waystation.management.directory.Directory;
+import io.waystation.management.metadata.NodeMetadata;
 import io.waystation.management.metrics.HistoryStore;
 import io.waystation.management.monitoring.Monitoring;
 import io.waystation.management.oidc.OpenIdConnect;
@@ -100,6 +101,7 @@ final class ManagementWiring {
             PluginExtensions extensions,
             NodeAccess access,
             NodeSecrets secrets,
+            NodeMetadata metadata,
             ClusterTopology topology,
             SiteConfigurations sites,
             NodeNetworks networks,
@@ -115,13 +117,7 @@ final class ManagementWiring {
                 new DutyElection(
                         transport, nodeCalls, List.of(settings.node_roles()).contains("console"));
         shared =
-                new ConsoleSynchronizer(
-                        data.resolve("management"),
-                        settings.cluster_nodes().length,
-                        controller,
-                        transport,
-                        duty,
-                        secrets.cipher());
+                new ConsoleSynchronizer(metadata, settings.cluster_nodes().length, transport, duty);
         accounts = new Accounts(shared.keyValues(), new Passwords(Passwords.ROUNDS), clock);
         sessions = new SessionRegistry(clock);
         guard = new ActionGuard(shared.audit(), accounts, sessions, clock);
@@ -130,17 +126,11 @@ final class ManagementWiring {
         externalUsers = new ExternalUsers(List.of(directory, openIdConnect), guard, sessions);
         access.clientAudit().attach(shared.audit());
         SecurityBroadcast broadcast = new SecurityBroadcast(transport, nodeCalls);
-        // This listener comes first, so that a failure to apply a change here hides it from no
-        // node.
+
         shared.keyValues().onChange(broadcast::announce);
-        access.follow(shared.keyValues());
+        access.storeStartupRules();
         KeyUseSurvey.serve(nodeCalls, access);
-        protocols.follow(shared.keyValues());
-        broadcast.serve(
-                () -> {
-                    access.refresh();
-                    shared.keyValues().refresh();
-                });
+        broadcast.serve(shared.keyValues()::refresh);
         cluster =
                 new Cluster(
                         () -> lookup.nameServers(topology.current()),
@@ -195,7 +185,6 @@ final class ManagementWiring {
                 Stream.of(
                                 backups.alarms(),
                                 settingsBackup.alarms(),
-                                shared.alarms(),
                                 notifiers,
                                 syslog,
                                 new DiscardedSecretsAlarm(shared.keyValues()::current),

@@ -34,7 +34,6 @@ public final class H2Database implements AutoCloseable {
 
     private static final long LOCK_MS_MAX = TimeUnit.SECONDS.toMillis(60);
 
-    private final Path directory;
     private final Path file;
     private final DamageAlarms alarms = new DamageAlarms();
     private final JdbcDataSource source;
@@ -60,8 +59,8 @@ public final class H2Database implements AutoCloseable {
         void run(Connection connection) throws SQLException;
     }
 
-    private H2Database(Path directory, Path file, JdbcDataSource source, JdbcConnectionPool pool) {
-        this.directory = directory;
+    private H2Database(Path file, JdbcDataSource source, JdbcConnectionPool pool) {
+
         this.file = file;
         this.source = source;
         this.pool = pool;
@@ -146,25 +145,17 @@ public final class H2Database implements AutoCloseable {
             pool.dispose();
             throw e;
         }
-        return new H2Database(directory, fileOf(directory, schema), source, pool);
+        return new H2Database(fileOf(directory, schema), source, pool);
     }
 
-    Path directory() {
-        return directory;
+    /** Raises the alarm about this database's file, unless an earlier finding has. */
+    public void reportDamage(String what) {
+        if (!alarms.isRaised(file)) {
+            alarms.raise(file, what);
+        }
     }
 
-    Path file() {
-        return file;
-    }
-
-    DamageAlarms damage() {
-        return alarms;
-    }
-
-    /**
-     * Returns the alarms about damage to the database file and to the other files that hold users
-     * and settings: the node's separate copy and the files from a restored backup.
-     */
+    /** Returns the alarms about damage to the database file. */
     public NodeAlarmSource alarms() {
         return alarms;
     }
@@ -173,7 +164,7 @@ public final class H2Database implements AutoCloseable {
      * Makes the next clean shutdown rewrite the file, which otherwise keeps the bytes of replaced
      * rows. The request survives a crash.
      */
-    void eraseOldRowsOnClose() {
+    public void eraseOldRowsOnClose() {
         if (Files.notExists(eraseMarker())) {
             SecretFile.write(eraseMarker(), "");
         }
@@ -184,7 +175,7 @@ public final class H2Database implements AutoCloseable {
     }
 
     /** Fsyncs all committed transactions to disk. */
-    void fsync() {
+    public void fsync() {
         try (Connection connection = connect();
                 Statement statement = connection.createStatement()) {
             statement.execute("checkpoint sync");

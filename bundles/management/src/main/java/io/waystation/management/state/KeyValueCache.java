@@ -4,28 +4,22 @@ import io.waystation.controller.ChangeKeyValues;
 import io.waystation.controller.KeyValues;
 import io.waystation.controller.Verdict;
 import io.waystation.controller.admin.MetadataListener;
+import io.waystation.controller.admin.MetadataSnapshot;
 import io.waystation.controller.admin.MetadataSource.Subscription;
-import io.waystation.controller.compat.SharedLimits;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.cluster.FeatureLevel;
 
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
-import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -34,43 +28,38 @@ import java.util.function.Function;
  * go to the authoritative copy in the controller. Reads use the cache, so they work while the
  * controller has no leader. On a standalone node the cache is the only copy. Thread-safe.
  *
- * <p>A change is fsynced to a {@link KeyValueFile} before it takes effect, and is then also written
- * to the H2 database. The previous release reads and writes only H2, so either copy can be the
- * newer one. At startup, the copy with the higher revision is used.
+ * <p>The cache is kept on disk as the {@link MetadataImage}. A local change is fsynced before it
+ * takes effect. The controller's changes take effect first, so that a failing disk keeps no revoked
+ * user in force.
  *
  * <p>Callers read and write plaintext. The {@link SecretEntries} are encrypted before they reach
  * the controller or a file.
  */
 public final class KeyValueCache implements AutoCloseable {
 
-    public static final List<String> SCHEMA =
-            List.of(
-                    "create table if not exists key_value"
-                            + " (name varchar(100) primary key, text varchar(1000) not null)",
-                    "create table if not exists key_value_revision (revision bigint not null)");
-
     private static final Logger LOG = LoggerFactory.getLogger(KeyValueCache.class);
-    private static final String FILE = "key-values";
+
     private static final int ATTEMPTS_MAX = 50;
 
-    private final H2Database database;
-    private final KeyValueFile file;
+    private final ImageStorage storage;
     private final Optional<Source> source;
-    private final SecureRandom random = new SecureRandom();
-    private final Optional<Subscription> subscription;
+    private final List<Runnable> followers = new CopyOnWriteArrayList<>();
+    private final Object subscriptionLock = new Object();
     private final SecretCipher cipher;
     private final SecretCipher.Reader reader;
     private volatile SecretView view = SecretView.EMPTY;
 
-    /** The entries as they are stored, with their secrets encrypted. */
-    private volatile KeyValues current;
+    private volatile MetadataImage image;
+    private volatile boolean isKnown;
 
     private volatile ClusterFeatures features = ClusterFeatures.latest();
 
-    /** What the database holds, or null if that is unknown. Guarded by this. */
-    private @Nullable KeyValues inRows;
+    /** Guarded by this. */
+    private MetadataImage onDisk;
 
-    private Consumer<KeyValues> follower = _ -> {};
+    /** Guarded by {@link #subscriptionLock}. */
+    private Optional<Subscription> subscription = Optional.empty();
+
     private volatile Consumer<Set<String>> onChange = _ -> {};
 
     /**
@@ -78,8 +67,6 @@ public final class KeyValueCache implements AutoCloseable {
      * store was still empty in the latest snapshot.
      */
     private volatile boolean isImporting;
-
-    private volatile boolean isColumnWide;
 
     /**
      * The authoritative key-value store, which the controller holds. Calls block, and throw a
@@ -99,30 +86,42 @@ public final class KeyValueCache implements AutoCloseable {
         boolean change(long seenRevision, Map<String, String> changes);
     }
 
-    /** Loads a cache that encrypts nothing. */
-    public KeyValueCache(H2Database database, Optional<Source> source) {
-        this(database, source, SecretCipher.disabled());
-    }
-
     /**
-     * Loads the cache, which then follows the cluster's store until it is closed.
+     * Creates the cache. It follows the cluster's store from the first {@link #start} or {@link
+     * #refresh}.
      *
-     * @param database a database with the {@link #SCHEMA}
+     * @param loaded what the storage holds, or what stands in for it until the first change
      * @param source the cluster's store; empty on a standalone node
      */
-    public KeyValueCache(H2Database database, Optional<Source> source, SecretCipher cipher) {
+    public KeyValueCache(
+            MetadataImage loaded,
+            ImageStorage storage,
+            Optional<Source> source,
+            SecretCipher cipher) {
         this.cipher = cipher;
-        reader = cipher.reader(this::publish);
-        this.database = database;
+        this.storage = storage;
         this.source = source;
-        file = new KeyValueFile(database.directory().resolve(FILE));
-        current = load();
-        publish();
-        subscription =
-                source.map(
-                        cluster ->
-                                cluster.subscribe(
-                                        snapshot -> apply(snapshot.keyValues(), cluster)));
+        image = loaded;
+        onDisk = loaded;
+        isKnown = source.isEmpty() || loaded.documents().revision() > 0;
+        reader = cipher.reader(this::publish);
+        install(loaded);
+    }
+
+    /** Subscribes to the cluster's store, unless that has been done. Does not block. */
+    public void start() {
+        Optional<Subscription> unused = subscription();
+    }
+
+    private Optional<Subscription> subscription() {
+        synchronized (subscriptionLock) {
+            if (subscription.isEmpty()) {
+                subscription =
+                        source.map(
+                                cluster -> cluster.subscribe(snapshot -> apply(snapshot, cluster)));
+            }
+            return subscription;
+        }
     }
 
     /** Limits local changes to what the cluster's feature level allows. */
@@ -131,20 +130,37 @@ public final class KeyValueCache implements AutoCloseable {
     }
 
     /**
-     * Adds a listener that {@link #change} calls with the changed keys before it returns. It runs
+     * Sets the listener that {@link #change} calls with the changed keys before it returns. It runs
      * without a lock of this cache, and its exception fails the call but does not undo the change.
      */
-    public synchronized void onChange(Consumer<Set<String>> listener) {
-        onChange = onChange.andThen(listener);
+    public void onChange(Consumer<Set<String>> listener) {
+        onChange = listener;
     }
 
     /**
-     * Sets the listener that receives the current values and each later version. It must not change
-     * them.
+     * Runs a follower now, and after each change, snapshot and refresh. It runs under the lock of
+     * this cache, so it must not call the controller, and must return early if its part is
+     * unchanged.
+     *
+     * @return removes the follower
      */
-    public synchronized void follow(Consumer<KeyValues> listener) {
-        follower = listener;
-        listener.accept(current());
+    public synchronized Runnable follow(Runnable follower) {
+        followers.add(follower);
+        run(follower);
+        return () -> followers.remove(follower);
+    }
+
+    public MetadataImage image() {
+        return image;
+    }
+
+    /** Returns false on a cluster node that started without documents, until a leader responds. */
+    public boolean isKnown() {
+        return isKnown;
+    }
+
+    public boolean isStandalone() {
+        return source.isEmpty();
     }
 
     /** Returns the entries. The secret ones are absent while this node lacks their key. */
@@ -158,41 +174,29 @@ public final class KeyValueCache implements AutoCloseable {
     }
 
     private synchronized void publish() {
-        view = reader.open(current);
-        follower.accept(view.plain());
+        view = reader.open(image.documents());
+        followers.forEach(KeyValueCache::run);
     }
 
-    /**
-     * Keeps the encrypted entries of a version in a file of its own, before secrets are deleted.
-     *
-     * @throws ManagementException FAILED if it cannot be written
-     */
-    public void keepCopy(SecretView version) {
-        Path copy = file.path().resolveSibling("discarded-secrets-" + version.stored().revision());
-        ValueFile.write(copy, version.encrypted());
-    }
-
-    /** Returns whether the cache in a directory still holds secrets in plaintext. */
-    public static boolean hasPlaintextSecrets(Path directory) {
+    /** One follower's failure must keep the change neither from the others nor from the disk. */
+    private static void run(Runnable follower) {
         try {
-            return new KeyValueFile(directory.resolve(FILE))
-                    .read()
-                    .filter(stored -> SecretCipher.countPlaintext(stored) > 0)
-                    .isPresent();
-        } catch (IOException e) {
-            return true;
+            follower.run();
+        } catch (RuntimeException e) {
+            LOG.error("Failed to apply the users and settings on this node", e);
         }
     }
 
     /**
      * Reloads the cache from the controller.
      *
-     * @throws ManagementException FAILED if the controller has no leader
+     * @throws ManagementException FAILED if the controller has no leader, or the image cannot be
+     *     written
      */
     public void refresh() {
-        subscription.ifPresent(Subscription::refresh);
+        subscription().ifPresentOrElse(Subscription::refresh, this::reinstall);
         if (isImporting) {
-            subscription.ifPresent(Subscription::refresh);
+            subscription().ifPresent(Subscription::refresh);
         }
         if (isImporting) {
             throw new ManagementException(
@@ -201,21 +205,25 @@ public final class KeyValueCache implements AutoCloseable {
         }
     }
 
-    private void apply(KeyValues shared, Source cluster) {
+    private void apply(MetadataSnapshot snapshot, Source cluster) {
         boolean wasImporting = isImporting;
         synchronized (this) {
             // Check the snapshot and store it under the same lock, so that an empty snapshot never
             // overwrites a concurrent local change.
-            isImporting = shared.revision() == 0 && current.revision() > 0;
+            boolean isUnused = snapshot.keyValues().revision() == 0;
+            isImporting = isUnused && image.documents().revision() > 0;
+            isKnown = true;
+            // An unused store is new or has lost its data. It is no decision to delete anything.
+            MetadataImage next = image.withNetworksOf(snapshot.configuration());
+            install(isUnused ? next : next.with(snapshot.keyValues()));
             if (!isImporting) {
-                install(shared);
                 return;
             }
         }
         if (!wasImporting) {
             LOG.info("Importing this node's accounts and settings into the cluster");
         }
-        boolean unused = cluster.change(0, current.values());
+        boolean unused = cluster.change(0, image.documents().values());
     }
 
     /** Reloads the cache from the controller, and keeps the cached values if that fails. */
@@ -245,7 +253,7 @@ public final class KeyValueCache implements AutoCloseable {
 
     private Function<SecretView, Map<String, String>> encrypting(
             Function<KeyValues, Map<String, String>> work, boolean isShared) {
-        return seen -> cipher.encrypt(seen, work.apply(seen.plain()), FeatureLevel.V3, isShared);
+        return seen -> cipher.encrypt(seen, work.apply(seen.plain()), features.level(), isShared);
     }
 
     private void change(
@@ -292,199 +300,80 @@ public final class KeyValueCache implements AutoCloseable {
      * lasting effect only if the controller's store is empty.
      */
     public synchronized void restoreLocally(Map<String, String> values) {
-        if (source.isEmpty() || current.revision() == 0) {
-            boolean unused = changeLocally(current.revision(), values);
+        long revision = image.documents().revision();
+        if (source.isEmpty() || revision == 0) {
+            boolean unused = changeLocally(revision, values);
         }
     }
 
     /** Changes only this node's cache. In a cluster, it lasts until the controller has values. */
     public synchronized void overlay(Function<KeyValues, Map<String, String>> work) {
         Map<String, String> changes = encrypting(work, false).apply(view);
-        boolean unused = changes.isEmpty() || changeLocally(current.revision(), changes);
+        boolean unused = changes.isEmpty() || changeLocally(image.documents().revision(), changes);
+    }
+
+    /**
+     * Replaces the {@link MetadataImage#defaults}. They apply even if the image cannot be written.
+     */
+    public synchronized void setDefaults(Map<String, String> defaults) {
+        install(new MetadataImage(image.documents(), image.networks(), defaults));
     }
 
     private synchronized boolean changeLocally(long seenRevision, Map<String, String> changes) {
+        KeyValues current = image.documents();
         if (seenRevision != current.revision()) {
             return false;
         }
-        ChangeKeyValues command = current.command(random.nextLong(), changes, features);
+        ChangeKeyValues command =
+                current.command(ThreadLocalRandom.current().nextLong(), changes, features);
         String exceeded = current.exceededLimit(command);
         if (!exceeded.isEmpty()) {
             throw new ManagementException(Reason.INVALID, exceeded);
         }
         KeyValues.Result result = current.apply(command);
-        install(result.keyValues());
+        MetadataImage next = image.with(result.keyValues());
+        write(next);
+        install(next);
         return result.verdict() == Verdict.CONFIRMED;
     }
 
-    /** Persists a new version of the key-value store, and then makes it visible to readers. */
-    private synchronized void install(KeyValues next) {
-        if (next.equals(current)) {
-            return;
-        }
-        if (next.values().containsKey(SecretEntries.KEY_ID)
-                && SecretCipher.countPlaintext(current) > 0) {
-            database.eraseOldRowsOnClose();
-        }
-        writeFile(next);
-        current = next;
-        view = reader.open(next);
-        writeRows(next);
-        follower.accept(view.plain());
+    private synchronized void reinstall() {
+        install(image);
     }
 
-    private void writeFile(KeyValues next) {
+    /** Puts an image in force, and writes it unless the disk has it. */
+    private synchronized void install(MetadataImage next) {
+        image = next;
+        publish();
+        if (!image.isStoredAs(onDisk)) {
+            write(image);
+        } else if (storage.needsRewrite()) {
+            try {
+                write(image);
+            } catch (ManagementException e) {
+                // The disk has the content, so a full one must fail neither a start nor a refresh.
+                LOG.debug(
+                        "Failed to rewrite the users and settings; will retry: {}", e.getMessage());
+            }
+        }
+        onDisk = image;
+    }
+
+    private void write(MetadataImage next) {
         try {
-            file.write(next);
+            storage.write(next);
+            onDisk = next;
         } catch (IOException e) {
             throw new ManagementException(
-                    Reason.FAILED, "Cannot write " + file.path() + ": " + e, e);
+                    Reason.FAILED, "Cannot write this node's users and settings: " + e, e);
         }
-    }
-
-    /**
-     * Writes the key-value entries to the H2 database as a second copy. They are already durable in
-     * the key-value file, so a failure is only logged.
-     */
-    private void writeRows(KeyValues next) {
-        KeyValues before = inRows;
-        inRows = null;
-        try {
-            widenColumn(next);
-            database.transaction(connection -> write(connection, before, next));
-            database.fsync();
-            inRows = next;
-        } catch (ManagementException e) {
-            LOG.error("Failed to update the second copy of users and settings: {}", e.getMessage());
-        }
-    }
-
-    /** Writes the rows that have changed, or all rows if {@code before} is null. */
-    private static void write(Connection connection, @Nullable KeyValues before, KeyValues next)
-            throws SQLException {
-        try (PreparedStatement forget =
-                        H2Database.prepare(connection, "delete from key_value_revision");
-                PreparedStatement clear = H2Database.prepare(connection, "delete from key_value");
-                PreparedStatement count =
-                        H2Database.prepare(
-                                connection,
-                                "insert into key_value_revision values (?)",
-                                next.revision());
-                PreparedStatement remove =
-                        H2Database.prepare(connection, "delete from key_value where name = ?");
-                PreparedStatement add =
-                        H2Database.prepare(connection, "insert into key_value values (?, ?)")) {
-            forget.executeUpdate();
-            count.executeUpdate();
-            if (before == null) {
-                clear.executeUpdate();
-            }
-            Map<String, String> changes =
-                    before == null ? next.values() : next.changesSince(before);
-            for (Map.Entry<String, String> value : changes.entrySet()) {
-                remove.setString(1, value.getKey());
-                remove.executeUpdate();
-                if (!value.getValue().isEmpty()) {
-                    add.setString(1, value.getKey());
-                    add.setString(2, value.getValue());
-                    add.executeUpdate();
-                }
-            }
-        }
-    }
-
-    /** Makes room for long encrypted values. The schema stays as it is until there is one. */
-    private void widenColumn(KeyValues next) {
-        if (isColumnWide
-                || next.values().values().stream()
-                        .allMatch(value -> value.length() <= SharedLimits.VALUE_CHARS_MAX)) {
-            return;
-        }
-        try {
-            boolean unused =
-                    database.update(
-                            "alter table key_value alter column text set data type varchar("
-                                    + SharedLimits.ENCRYPTED_CHARS_MAX
-                                    + ")");
-            isColumnWide = true;
-        } catch (SQLException e) {
-            throw H2Database.failed(e);
-        }
-    }
-
-    private KeyValues load() {
-        Optional<KeyValues> verified = readFile();
-        KeyValues rows;
-        try {
-            rows = readRows();
-        } catch (ManagementException e) {
-            reportRows("cannot be read (" + e.getMessage() + ")");
-            return verified.orElseThrow(() -> e);
-        }
-        if (verified.isPresent() && verified.get().revision() >= rows.revision()) {
-            if (!verified.get().equals(rows)) {
-                LOG.warn("Users and settings in H2 are damaged or old; using {}", file.path());
-                // Raise an alarm only if the H2 copy is missing or damaged. An older revision in H2
-                // is normal after a crash between writing the file and writing H2.
-                if (rows.revision() == 0) {
-                    reportRows("was missing or empty: this node's audit records are lost");
-                } else if (rows.revision() == verified.get().revision()
-                        && !rows.values().equals(verified.get().values())) {
-                    reportRows("held damaged users or settings, which are repaired");
-                }
-                writeRows(verified.get());
-            }
-            return verified.get();
-        }
-        try {
-            if (rows.revision() > 0) {
-                writeFile(rows);
-            }
-        } catch (ManagementException e) {
-            // Only log the failure, because a full disk must not prevent the node from starting.
-            LOG.warn("{}", e.getMessage());
-        }
-        return rows;
-    }
-
-    private void reportRows(String what) {
-        if (!database.damage().isRaised(database.file())) {
-            database.damage().raise(database.file(), what);
-        }
-    }
-
-    private Optional<KeyValues> readFile() {
-        try {
-            return file.read();
-        } catch (IOException e) {
-            database.damage()
-                    .raise(
-                            file.path(),
-                            "cannot be read (%s), so users and settings come from the database or the controller. If accounts are missing, run 'waystation setup' or restore a backup with --settings"
-                                    .formatted(e.getMessage()));
-            return Optional.empty();
-        }
-    }
-
-    private KeyValues readRows() {
-        Map<String, String> values = new TreeMap<>();
-        database.each(
-                "select * from key_value",
-                row -> {
-                    String unused = values.put(row.getString("name"), row.getString("text"));
-                });
-        long revision =
-                database
-                        .query("select revision from key_value_revision", row -> row.getLong(1))
-                        .stream()
-                        .findFirst()
-                        .orElse(0L);
-        return new KeyValues(revision, values, List.of());
     }
 
     @Override
     public void close() {
-        subscription.ifPresent(Subscription::close);
+        synchronized (subscriptionLock) {
+            subscription.ifPresent(Subscription::close);
+        }
         reader.close();
     }
 }

@@ -51,7 +51,7 @@ public record SecretView(
     }
 
     /** Returns the encrypted entries, together with those that recover their key. */
-    Map<String, String> encrypted() {
+    public Map<String, String> encrypted() {
         Map<String, String> entries = new TreeMap<>(stored.values());
         entries.entrySet()
                 .removeIf(

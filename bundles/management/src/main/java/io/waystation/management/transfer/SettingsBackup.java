@@ -235,6 +235,7 @@ public final class SettingsBackup {
                 return;
             }
             DurableFiles.delete(file);
+            store.refreshIfPossible();
             LOG.info("The users and settings of the backup are restored");
         } catch (IOException | ManagementException | WaystationException e) {
             if (!e.toString().equals(lastProblem)) {

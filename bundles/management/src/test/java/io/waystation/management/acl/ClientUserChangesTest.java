@@ -59,10 +59,10 @@ final class ClientUserChangesTest {
     void storedUsersBecomeAccessRules() {
         write(add(SHOP, SECRET));
         assertEquals(List.of(SHOP), StoredClientUsers.visibleUsers(values()));
-        assertFalse(StoredClientUsers.rules(values()).isOn());
+        assertFalse(table.update(values()).isOn());
 
         write(ClientUserChanges.control(values(), true));
-        AccessRules rules = StoredClientUsers.rules(values());
+        AccessRules rules = table.update(values());
         assertTrue(rules.isOn());
         ClientRights shop = Objects.requireNonNull(rules.users().get("shop"));
         assertEquals(SECRET, shop.secretKey());

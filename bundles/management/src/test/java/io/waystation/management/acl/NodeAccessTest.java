@@ -9,8 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.waystation.controller.ControllerState;
 import io.waystation.controller.KeyValues;
 import io.waystation.management.ManagementException;
-import io.waystation.management.ManagementException.Reason;
-import io.waystation.management.state.ManualSubscription;
+import io.waystation.management.metadata.NodeMetadata;
+import io.waystation.management.state.ManualController;
+import io.waystation.management.state.SecretCipher;
 import io.waystation.spi.access.AccessRules;
 import io.waystation.spi.access.RateLimit;
 import io.waystation.spi.cluster.ClusterFeatures;
@@ -18,6 +19,7 @@ import io.waystation.spi.file.DurableFiles;
 import io.waystation.spi.store.BackupSettings;
 import io.waystation.wire.Credentials;
 
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,7 +28,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -36,8 +37,8 @@ final class NodeAccessTest {
     private static final ClientUser SHOP = new ClientUser("shop", false, Map.of(), Map.of());
 
     private Path data = Path.of("");
-    private KeyValues shared = KeyValues.EMPTY;
-    private boolean hasLeader = true;
+    private final ManualController controller = new ManualController();
+    private @Nullable NodeMetadata metadata;
 
     @BeforeEach
     void createHome(@TempDir Path home) throws IOException {
@@ -45,16 +46,14 @@ final class NodeAccessTest {
         Files.createDirectory(home.resolve("etc"));
     }
 
+    /** Starts or restarts the node. */
     private NodeAccess node() {
-        return new NodeAccess(
-                data, false, listener -> new ManualSubscription(listener, this::read));
-    }
-
-    private ControllerState read() {
-        if (!hasLeader) {
-            throw new ManagementException(Reason.FAILED, "No voter leads");
+        if (metadata != null) {
+            metadata.close();
         }
-        return ControllerState.EMPTY.with(shared);
+        metadata = controller.node(data);
+        metadata.store().start();
+        return new NodeAccess(data, metadata.store(), () -> {}, SecretCipher.disabled());
     }
 
     private void switchOn() {
@@ -66,19 +65,17 @@ final class NodeAccessTest {
                         ClusterFeatures.latest()));
         values.putAll(ClientUserChanges.control(values, true));
         values.values().removeIf(String::isEmpty);
-        shared = new KeyValues(7, values, List.of());
+        controller.set(7, values);
     }
 
     @Test
     void usesCachedRateLimitsAndSignatureSettingWithoutControllerLeader() {
-        shared =
-                new KeyValues(
-                        1,
-                        Map.of("quota.0", "SEND,shop,*,500,0,0", "setting.SOFAMQ_SIGNATURE", "on"),
-                        List.of());
-        node().refresh();
+        controller.set(
+                1, Map.of("quota.0", "SEND,shop,*,500,0,0", "setting.SOFAMQ_SIGNATURE", "on"));
+        assertSame(AccessRules.NONE, node().rules());
+        controller.publish();
 
-        hasLeader = false;
+        controller.hasLeader = false;
         NodeAccess restarted = node();
         assertEquals(
                 List.of(new RateLimit(RateLimit.Kind.SEND, "shop", "*", 500)),
@@ -92,19 +89,19 @@ final class NodeAccessTest {
         NodeAccess node = node();
         assertSame(AccessRules.NONE, node.rules());
         switchOn();
-        node.refresh();
+        controller.publish();
         assertTrue(node.rules().isOn());
 
-        hasLeader = false;
+        controller.hasLeader = false;
         NodeAccess restarted = node();
         assertTrue(restarted.rules().isOn());
         assertEquals(node.rules().users().keySet(), restarted.rules().users().keySet());
-        assertThrows(ManagementException.class, restarted::refresh);
+        assertThrows(ManagementException.class, controller::publish);
         assertTrue(restarted.rules().isOn());
         assertEquals(
                 restarted.own().orElseThrow().text(),
                 Credentials.read(data.resolve("client-keys")).text());
-        for (String file : List.of("client-access", "client-keys")) {
+        for (String file : List.of("metadata", "client-keys")) {
             assertEquals(
                     "rw-------",
                     PosixFilePermissions.toString(
@@ -119,69 +116,83 @@ final class NodeAccessTest {
     @Test
     void keepsCachedRulesWhileClusterStoreIsEmpty() {
         switchOn();
-        node().refresh();
-        shared = KeyValues.EMPTY;
+        assertSame(AccessRules.NONE, node().rules());
+        controller.publish();
+        controller.state = ControllerState.EMPTY;
         NodeAccess node = node();
-        node.refresh();
+        controller.publish();
         assertTrue(node.rules().isOn());
+        assertTrue(NodeAccess.isOn(controller.state.keyValues().values()), "imported");
     }
 
     @Test
     void followsChangesWhileItsFileCannotBeWrittenAndWritesItLater() throws IOException {
         switchOn();
-        KeyValues restricted = shared;
+        KeyValues restricted = controller.state.keyValues();
         NodeAccess node = node();
-        node.refresh();
-        Path obstacle = DurableFiles.temporary(data.resolve("client-access")).resolve("obstacle");
+        controller.publish();
+        Path obstacle = DurableFiles.temporary(data.resolve("metadata")).resolve("obstacle");
         Files.createDirectories(obstacle);
 
-        shared = new KeyValues(8, Map.of(), List.of());
-        assertThrows(ManagementException.class, node::refresh);
+        controller.set(8, Map.of());
+        assertThrows(ManagementException.class, controller::publish);
         assertFalse(node.rules().isOn());
-        shared = new KeyValues(9, restricted.values(), List.of());
-        assertThrows(ManagementException.class, node::refresh);
+        controller.set(9, restricted.values());
+        assertThrows(ManagementException.class, controller::publish);
         assertTrue(node.rules().isOn());
 
         Files.delete(obstacle);
-        Files.delete(DurableFiles.temporary(data.resolve("client-access")));
-        Files.delete(data.resolve("client-access"));
-        node.refresh();
+        Files.delete(DurableFiles.temporary(data.resolve("metadata")));
+        Files.delete(data.resolve("metadata"));
+        controller.publish();
         assertEquals(node.rules().users().keySet(), node().rules().users().keySet());
     }
 
     @Test
-    void keepsRestoredRulesUntilASnapshotFromAfterTheImport() throws IOException {
+    void keepsRestoredRulesUntilTheImport() throws IOException {
         switchOn();
         Path pending = data.resolve(BackupSettings.PENDING);
-        new BackupSettings(shared.values(), Map.of(), "").write(pending, "");
-        shared = new KeyValues(1, Map.of(), List.of());
-        List<ManualSubscription> polls = new ArrayList<>();
-        NodeAccess node =
-                new NodeAccess(
-                        data,
-                        false,
-                        listener -> {
-                            polls.add(new ManualSubscription(listener, this::read));
-                            return polls.getFirst();
-                        });
-
-        polls.getFirst().refresh();
+        new BackupSettings(controller.state.keyValues().values(), Map.of(), "").write(pending, "");
+        controller.set(1, Map.of());
+        NodeAccess node = node();
+        controller.publish();
         assertTrue(node.rules().isOn());
+
         Files.delete(pending);
-        polls.getFirst().refresh();
-        assertTrue(node.rules().isOn(), "this snapshot may be older than the import");
-        polls.getFirst().refresh();
+        controller.publish();
         assertFalse(node.rules().isOn());
     }
 
     @Test
+    void anOutdatedOrLostImageDoesNotTurnAccessControlOff() throws IOException {
+        NodeAccess node = node();
+        switchOn();
+        controller.change(7, StoredClientUsers.control(false));
+        controller.publish();
+        assertFalse(node.rules().isOn());
+        byte[] outdated = Files.readAllBytes(data.resolve("metadata"));
+        controller.change(8, StoredClientUsers.control(true));
+        controller.publish();
+
+        Files.write(data.resolve("metadata"), outdated);
+        assertTrue(node().rules().isOn());
+
+        Files.delete(data.resolve("metadata"));
+        Files.delete(data.resolve("client-keys"));
+        controller.state = ControllerState.EMPTY;
+        node = node();
+        controller.publish();
+        assertTrue(node.lockout().isPresent(), "although the controller has lost its data too");
+    }
+
+    @Test
     void rejectsAllClientsIfCacheIsDamaged() throws IOException {
-        Files.writeString(data.resolve("client-access"), "damaged\n");
+        Files.writeString(data.resolve("metadata"), "damaged\n");
         NodeAccess node = node();
         assertTrue(node.rules().isOn());
         assertEquals(Map.of(), node.rules().users());
-        shared = new KeyValues(1, Map.of(), List.of());
-        node.refresh();
+        controller.set(1, Map.of());
+        controller.publish();
         assertSame(AccessRules.NONE, node.rules());
     }
 }

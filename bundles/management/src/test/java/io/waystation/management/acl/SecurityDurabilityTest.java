@@ -5,17 +5,17 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.waystation.controller.ControllerState;
 import io.waystation.controller.KeyValues;
-import io.waystation.controller.admin.MetadataListener;
-import io.waystation.controller.admin.MetadataSource.Subscription;
-import io.waystation.management.service.ConsoleSynchronizer;
+import io.waystation.management.metadata.NodeMetadata;
 import io.waystation.management.state.H2Database;
 import io.waystation.management.state.KeyValueCache;
-import io.waystation.management.state.ManualSubscription;
+import io.waystation.management.state.ManualController;
+import io.waystation.management.state.SecretCipher;
 import io.waystation.management.transfer.SiteSettings;
+import io.waystation.spi.access.ClientAccess;
 import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.cluster.ClusterFeatures;
+import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.file.DurableFiles;
 import io.waystation.spi.site.SharedSettings;
 import io.waystation.spi.store.BackupSettings;
@@ -51,21 +51,29 @@ final class SecurityDurabilityTest {
     private static final String DATABASE = "data/management/management.mv.db";
     private static final String KEY_VALUES = "data/management/key-values";
     private static final String COPY = "data/client-access";
+    private static final String IMAGE = "data/metadata";
+    private static final String SPARE = "data/metadata.spare";
 
     @TempDir Path directory = Path.of("");
     private Path home = Path.of("");
+    private FeatureLevel level = FeatureLevel.V4;
 
     /** The components of a standalone node, wired together as the management service wires them. */
-    private static final class Node implements AutoCloseable {
+    private final class Node implements AutoCloseable {
         final NodeAccess access;
-        final H2Database database;
+        final NodeMetadata metadata;
         final KeyValueCache store;
 
         Node(Path home) {
-            access = accessOf(home);
-            database = ConsoleSynchronizer.openDatabase(home.resolve("data/management"));
-            store = new KeyValueCache(database, Optional.empty());
-            access.follow(store);
+            Path data = home.resolve("data");
+            metadata = NodeMetadata.open(data, ManualController.features(level), Optional.empty());
+            store = metadata.store();
+            access = new NodeAccess(data, store, () -> {}, SecretCipher.disabled());
+            access.storeStartupRules();
+        }
+
+        List<String> damagedFiles() {
+            return metadata.alarms().stream().map(ReplicaAlarm::subject).toList();
         }
 
         void change(UnaryOperator<Map<String, String>> work) {
@@ -89,17 +97,8 @@ final class SecurityDurabilityTest {
         @Override
         public void close() {
             access.close();
-            database.close();
+            metadata.close();
         }
-    }
-
-    private static NodeAccess accessOf(Path home) {
-        return new NodeAccess(
-                home.resolve("data"),
-                true,
-                _ -> {
-                    throw new AssertionError("A standalone node has no controller");
-                });
     }
 
     @BeforeEach
@@ -122,6 +121,12 @@ final class SecurityDurabilityTest {
                                     List.of(new NewClientUser(user("former"), "a-former-secret")),
                                     ClusterFeatures.latest()));
         }
+    }
+
+    private void useLevel(int number) throws IOException {
+        level = new FeatureLevel(number);
+        deleteTree(home);
+        createUsers();
     }
 
     private static ClientUser user(String name) {
@@ -156,8 +161,10 @@ final class SecurityDurabilityTest {
         }
     }
 
-    @Test
-    void changesSurviveAPowerFailure() throws IOException {
+    @ParameterizedTest
+    @CsvSource({"3," + KEY_VALUES, "4," + IMAGE})
+    void changesSurviveAPowerFailure(int number, String firstCopy) throws IOException {
+        useLevel(number);
         Path image;
         try (Node node = new Node(home)) {
             image = imageAfterPowerFailure(node::restrictAccess);
@@ -166,9 +173,7 @@ final class SecurityDurabilityTest {
         try (Node node = new Node(image)) {
             node.assertRestricted();
         }
-        // The changes must also survive in the H2 database alone, because the previous release does
-        // not read the key-values file.
-        Files.delete(image.resolve(KEY_VALUES));
+        Files.delete(image.resolve(firstCopy));
         try (Node node = new Node(image)) {
             node.assertRestricted();
         }
@@ -176,90 +181,80 @@ final class SecurityDurabilityTest {
 
     @Test
     void theCopyOfAClusterNodeSurvivesAPowerFailure() throws IOException {
-        KeyValues revoked = new KeyValues(99, Map.of("account.ada", "new"), List.of());
-        KeyValueCache.Source controller =
-                new KeyValueCache.Source() {
-                    @Override
-                    public Subscription subscribe(MetadataListener listener) {
-                        return new ManualSubscription(
-                                listener, () -> ControllerState.EMPTY.with(revoked));
-                    }
-
-                    @Override
-                    public boolean change(long seenRevision, Map<String, String> changes) {
-                        return false;
-                    }
-                };
-        Path image;
-        try (H2Database database = open(home)) {
-            image =
-                    imageAfterPowerFailure(
-                            new KeyValueCache(database, Optional.of(controller))::refresh);
-        }
-
-        try (H2Database database = open(image)) {
-            assertEquals(revoked, new KeyValueCache(database, Optional.of(controller)).current());
-        }
+        ManualController controller = new ManualController();
+        controller.set(99, Map.of("account.ada", "new"));
+        Path image = imageAfterPowerFailure(controller.node(home.resolve("data")).store()::refresh);
+        assertEquals(
+                controller.state.keyValues(),
+                controller.node(image.resolve("data")).store().current());
     }
 
     @ParameterizedTest
     @CsvSource({
-        DATABASE + ",delete",
-        DATABASE + ",empty",
-        DATABASE + ",zero",
-        DATABASE + ",flip",
-        KEY_VALUES + ",delete",
-        KEY_VALUES + ",empty",
-        KEY_VALUES + ",flip",
-        COPY + ",delete",
-        COPY + ",empty",
-        COPY + ",flip"
+        "3," + DATABASE + ",delete",
+        "3," + DATABASE + ",empty",
+        "3," + DATABASE + ",zero",
+        "3," + DATABASE + ",flip",
+        "3," + KEY_VALUES + ",delete",
+        "3," + KEY_VALUES + ",empty",
+        "3," + KEY_VALUES + ",flip",
+        "3," + COPY + ",delete",
+        "3," + COPY + ",empty",
+        "3," + COPY + ",flip",
+        "4," + IMAGE + ",delete",
+        "4," + IMAGE + ",empty",
+        "4," + IMAGE + ",flip",
+        "4," + SPARE + ",delete",
+        "4," + SPARE + ",zero"
     })
-    void oneLostFileLosesNothing(String file, String damage) throws IOException {
+    void oneLostFileLosesNothingAndIsRepaired(int number, String file, String damage)
+            throws IOException {
+        useLevel(number);
         KeyValues before = restrictAccess();
-
         damage(home.resolve(file), damage);
 
-        NodeAccess early = accessOf(home);
-        assertTrue(early.rules().isOn(), "before the management service has started");
-        assertEquals(file.equals(COPY), early.lockout().isPresent());
-        early.close();
         try (Node node = new Node(home)) {
             node.assertRestricted();
             assertEquals(before.values(), node.store.current().values());
-            // Earlier releases wrote no key-values file, so a missing one is not reported as
-            // damage.
             boolean isReported =
-                    file.equals(DATABASE) || (file.equals(KEY_VALUES) && !damage.equals("delete"));
+                    file.equals(DATABASE) || !(file.equals(COPY) || damage.equals("delete"));
             assertEquals(
                     isReported ? List.of(home.resolve(file).toFile().getName()) : List.of(),
-                    node.database.alarms().alarms().stream().map(ReplicaAlarm::subject).toList());
+                    node.damagedFiles());
         }
+        assertTrue(
+                Files.readString(home.resolve(file), StandardCharsets.ISO_8859_1)
+                        .contains("secret-of-the-shop"));
     }
 
     @Test
-    void losingBothCopiesOfTheAccountsRaisesAlarmsAndKeepsAccessControlOn() throws IOException {
+    void aDamagedImageRefusesClientsEvenWithoutTheMarker() throws IOException {
+        KeyValues unused = restrictAccess();
+        damage(home.resolve(IMAGE), "flip");
+        damage(home.resolve(SPARE), "empty");
+        Files.delete(home.resolve(ClientAccess.MARKER));
+        Files.delete(home.resolve("data/client-keys"));
+        try (Node node = new Node(home)) {
+            assertEquals(List.of("metadata", "metadata.spare"), node.damagedFiles());
+            node.change(_ -> Map.of("account.new", "hash"));
+        }
+        try (Node node = new Node(home)) {
+            assertTrue(node.access.lockout().isPresent());
+        }
+        assertTrue(Files.exists(home.resolve(IMAGE + ".damaged")));
+    }
+
+    @Test
+    void beforeFinalizationClientUsersSurviveTheLossOfTheAccounts() throws IOException {
+        useLevel(3);
         KeyValues unused = restrictAccess();
         damage(home.resolve(DATABASE), "zero");
         damage(home.resolve(KEY_VALUES), "zero");
-
-        try (Node node = new Node(home)) {
-            node.assertRestricted();
-            assertFalse(node.store.current().values().containsKey("account.ada"));
-            assertEquals(
-                    List.of("FILE_DAMAGED", "FILE_DAMAGED"),
-                    node.database.alarms().alarms().stream().map(ReplicaAlarm::kind).toList());
-        }
-    }
-
-    @Test
-    void aNewAdministratorDoesNotTurnAccessControlOff() throws IOException {
-        KeyValues unused = restrictAccess();
-        deleteTree(home.resolve("data/management"));
-
         try (Node node = new Node(home)) {
             node.change(_ -> Map.of("account.new", "hash"));
             node.assertRestricted();
+            assertFalse(node.store.current().values().containsKey("account.ada"));
+            assertEquals(List.of("key-values", "management.mv.db"), node.damagedFiles());
         }
     }
 
@@ -297,6 +292,7 @@ final class SecurityDurabilityTest {
 
     @Test
     void acceptsWhatThePreviousReleaseChangedAfterADowngrade() throws IOException, SQLException {
+        useLevel(1);
         KeyValues unused = restrictAccess();
         try (H2Database database = open(home)) {
             assertTrue(database.update("delete from key_value where name = 'access-control'"));
@@ -322,7 +318,7 @@ final class SecurityDurabilityTest {
     }
 
     private static H2Database open(Path home) {
-        return ConsoleSynchronizer.openDatabase(home.resolve("data/management"));
+        return NodeMetadata.openDatabase(home.resolve("data/management"));
     }
 
     private static void damage(Path file, String kind) throws IOException {

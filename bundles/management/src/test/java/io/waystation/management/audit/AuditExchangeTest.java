@@ -3,7 +3,7 @@ package io.waystation.management.audit;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.waystation.management.service.ConsoleSynchronizer;
+import io.waystation.management.metadata.NodeMetadata;
 import io.waystation.management.state.H2Database;
 import io.waystation.spi.NodeId;
 import io.waystation.transport.TcpTransport;
@@ -49,7 +49,7 @@ final class AuditExchangeTest {
                             nodes,
                             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                             "known to both");
-            database = ConsoleSynchronizer.openDatabase(directory.resolve(name));
+            database = NodeMetadata.openDatabase(directory.resolve(name));
             store = new AuditStore(database, name, 1_000);
             exchange = new AuditExchange(transport, store, executor);
         }

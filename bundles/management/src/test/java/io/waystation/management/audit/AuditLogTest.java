@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.management.audit.AuditStore.Cursor;
-import io.waystation.management.service.ConsoleSynchronizer;
+import io.waystation.management.metadata.NodeMetadata;
 import io.waystation.management.state.H2Database;
 
 import org.junit.jupiter.api.AfterEach;
@@ -33,7 +33,7 @@ final class AuditLogTest {
     }
 
     private void open(int recordsMax) {
-        database = ConsoleSynchronizer.openDatabase(directory.resolve("new"));
+        database = NodeMetadata.openDatabase(directory.resolve("new"));
         store = new AuditStore(database, "n1", recordsMax);
     }
 

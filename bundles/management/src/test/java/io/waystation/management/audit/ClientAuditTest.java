@@ -2,7 +2,7 @@ package io.waystation.management.audit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.waystation.management.service.ConsoleSynchronizer;
+import io.waystation.management.metadata.NodeMetadata;
 import io.waystation.management.state.H2Database;
 import io.waystation.spi.access.ClientChange;
 
@@ -33,7 +33,7 @@ final class ClientAuditTest {
         try (ClientAudit audit = new ClientAudit(data, CLOCK, () -> {})) {
             audit.add(new ClientChange("shop", "10.0.0.1", "PUT_TOPIC", "two\nlines", "", ""));
         }
-        try (H2Database database = ConsoleSynchronizer.openDatabase(data.resolve("db"))) {
+        try (H2Database database = NodeMetadata.openDatabase(data.resolve("db"))) {
             AuditStore store = new AuditStore(database, "n1", 1_000);
             for (int start = 0; start < 2; start++) {
                 try (ClientAudit audit = new ClientAudit(data, CLOCK, () -> {})) {

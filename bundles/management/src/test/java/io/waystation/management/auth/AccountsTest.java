@@ -9,8 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Role;
-import io.waystation.management.service.ConsoleSynchronizer;
-import io.waystation.management.state.H2Database;
+import io.waystation.management.metadata.NodeMetadata;
 import io.waystation.management.state.KeyValueCache;
 
 import org.junit.jupiter.api.AfterEach;
@@ -22,7 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 final class AccountsTest {
@@ -31,19 +29,19 @@ final class AccountsTest {
     @TempDir Path directory = Path.of("");
     private final AtomicLong nowMs = new AtomicLong(1_000_000);
     private final InstantSource clock = () -> Instant.ofEpochMilli(nowMs.get());
-    private H2Database database;
+    private NodeMetadata metadata;
     private Accounts accounts;
 
     @BeforeEach
     void open() {
-        database = ConsoleSynchronizer.openDatabase(directory.resolve("new"));
-        KeyValueCache store = new KeyValueCache(database, Optional.empty());
+        metadata = NodeMetadata.standalone(directory);
+        KeyValueCache store = metadata.store();
         accounts = new Accounts(store, new Passwords(10), clock);
     }
 
     @AfterEach
     void close() {
-        database.close();
+        metadata.close();
     }
 
     @Test
@@ -109,7 +107,7 @@ final class AccountsTest {
     void lockoutSurvivesRestart() {
         accounts.add("ada", Role.OPERATOR, PASSWORD);
         fail(Accounts.FAILURES_MAX);
-        database.close();
+        metadata.close();
         open();
         assertRejected(Reason.LOCKED, () -> accounts.signIn("ada", PASSWORD));
     }

@@ -16,10 +16,8 @@ import io.waystation.management.audit.FailureBudget;
 import io.waystation.management.backup.Backups;
 import io.waystation.management.cluster.BrokerGroups;
 import io.waystation.management.cluster.Nodes;
+import io.waystation.management.metadata.NodeMetadata;
 import io.waystation.management.plugin.Plugins;
-import io.waystation.management.service.ConsoleSynchronizer;
-import io.waystation.management.state.H2Database;
-import io.waystation.management.state.KeyValueCache;
 import io.waystation.management.state.SecretFile;
 
 import org.junit.jupiter.api.AfterEach;
@@ -33,13 +31,12 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Tests role checks and the audit records that they leave. */
 final class ActionGuardTest {
     @TempDir Path directory = Path.of("");
-    private H2Database database;
+    private NodeMetadata metadata;
     private AuditStore audit;
     private Accounts accounts;
     private SessionRegistry sessions;
@@ -47,20 +44,16 @@ final class ActionGuardTest {
 
     @BeforeEach
     void open() {
-        database = ConsoleSynchronizer.openDatabase(directory.resolve("new"));
-        audit = new AuditStore(database, "n1", 100);
-        accounts =
-                new Accounts(
-                        new KeyValueCache(database, Optional.empty()),
-                        new Passwords(10),
-                        InstantSource.system());
+        metadata = NodeMetadata.standalone(directory);
+        audit = new AuditStore(metadata.database(), "n1", 100);
+        accounts = new Accounts(metadata.store(), new Passwords(10), InstantSource.system());
         sessions = new SessionRegistry(InstantSource.system());
         guard = new ActionGuard(audit, accounts, sessions, InstantSource.system());
     }
 
     @AfterEach
     void close() {
-        database.close();
+        metadata.close();
     }
 
     @Test

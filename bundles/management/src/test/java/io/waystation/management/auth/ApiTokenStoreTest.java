@@ -7,9 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.management.ManagementException;
 import io.waystation.management.Role;
-import io.waystation.management.service.ConsoleSynchronizer;
-import io.waystation.management.state.H2Database;
-import io.waystation.management.state.KeyValueCache;
+import io.waystation.management.metadata.NodeMetadata;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,11 +22,11 @@ class ApiTokenStoreTest {
     @Test
     void aTokenSurvivesARestartUntilItIsRevoked(@TempDir Path directory) {
         String secret;
-        try (H2Database database = ConsoleSynchronizer.openDatabase(directory)) {
-            secret = open(database).create(TOKEN);
+        try (NodeMetadata metadata = NodeMetadata.standalone(directory)) {
+            secret = open(metadata).create(TOKEN);
         }
-        try (H2Database database = ConsoleSynchronizer.openDatabase(directory)) {
-            ApiTokenStore tokens = open(database);
+        try (NodeMetadata metadata = NodeMetadata.standalone(directory)) {
+            ApiTokenStore tokens = open(metadata);
             assertEquals(Optional.of(TOKEN), tokens.find(secret));
             assertFalse(
                     tokens.store()
@@ -46,8 +44,8 @@ class ApiTokenStoreTest {
 
     @Test
     void readsTheStoredFormat(@TempDir Path directory) {
-        try (H2Database database = ConsoleSynchronizer.openDatabase(directory)) {
-            ApiTokenStore tokens = open(database);
+        try (NodeMetadata metadata = NodeMetadata.standalone(directory)) {
+            ApiTokenStore tokens = open(metadata);
             tokens.store()
                     .change(
                             _ ->
@@ -58,7 +56,7 @@ class ApiTokenStoreTest {
         }
     }
 
-    private static ApiTokenStore open(H2Database database) {
-        return new ApiTokenStore(new KeyValueCache(database, Optional.empty()));
+    private static ApiTokenStore open(NodeMetadata metadata) {
+        return new ApiTokenStore(metadata.store());
     }
 }

@@ -6,8 +6,7 @@ import io.waystation.management.alert.Alarm.Cause;
 import io.waystation.management.alert.Alarm.Kind;
 import io.waystation.management.alert.Setting;
 import io.waystation.management.connect.BrokerGroup;
-import io.waystation.management.service.ConsoleSynchronizer;
-import io.waystation.management.state.H2Database;
+import io.waystation.management.metadata.NodeMetadata;
 import io.waystation.management.state.KeyValueCache;
 
 import org.junit.jupiter.api.Test;
@@ -16,7 +15,6 @@ import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 final class LastBackupsTest {
@@ -39,8 +37,8 @@ final class LastBackupsTest {
 
     @Test
     void alarmClearsOnlyAfterRecentSuccessfulBackup(@TempDir Path directory) {
-        try (H2Database database = ConsoleSynchronizer.openDatabase(directory.resolve("new"))) {
-            KeyValueCache shared = new KeyValueCache(database, Optional.empty());
+        try (NodeMetadata metadata = NodeMetadata.standalone(directory)) {
+            KeyValueCache shared = metadata.store();
             assertEquals(Map.of(), LastBackups.find(shared.current(), GROUPS, hours(100)));
             shared.change(seen -> Map.of(Setting.BACKUP_HOURS.key(), "24"));
             assertEquals(Map.of(OLD, 0L), LastBackups.find(shared.current(), GROUPS, hours(100)));

@@ -1,14 +1,12 @@
 package io.waystation.management.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.waystation.controller.Configuration;
 import io.waystation.controller.ControllerState;
 import io.waystation.controller.VoterSet;
-import io.waystation.management.ManagementException;
-import io.waystation.management.ManagementException.Reason;
-import io.waystation.management.state.ManualSubscription;
+import io.waystation.management.metadata.NodeMetadata;
+import io.waystation.management.state.ManualController;
 import io.waystation.spi.route.ClientZones;
 
 import org.junit.jupiter.api.Test;
@@ -29,28 +27,24 @@ final class NodeNetworksTest {
     private static final List<String> OWN = List.of("East@10.1.0.0/16", "west@10.2.0.0/16");
 
     @TempDir Path data = Path.of("");
-    private Configuration document = Configuration.EMPTY;
-    private boolean hasLeader = true;
+    private final ManualController controller = new ManualController();
 
     private NodeNetworks node(boolean isStandalone) {
         return new NodeNetworks(
-                data, isStandalone, OWN, listener -> new ManualSubscription(listener, this::read));
-    }
-
-    private ControllerState read() {
-        if (!hasLeader) {
-            throw new ManagementException(Reason.FAILED, "No voter leads");
-        }
-        return ControllerState.of(List.of(), document, VoterSet.NONE);
+                OWN,
+                (isStandalone ? NodeMetadata.standalone(data) : controller.node(data)).store());
     }
 
     private void setNetworks(String zone, String... networks) {
-        document =
-                new Configuration(
-                        Map.of(
-                                Configuration.networksKey(zone),
-                                Configuration.networksValue(List.of(networks))),
-                        List.of());
+        controller.state =
+                ControllerState.of(
+                        List.of(),
+                        new Configuration(
+                                Map.of(
+                                        Configuration.networksKey(zone),
+                                        Configuration.networksValue(List.of(networks))),
+                                List.of()),
+                        VoterSet.NONE);
     }
 
     private static String zone(NodeNetworks node, String address) {
@@ -65,35 +59,37 @@ final class NodeNetworksTest {
         assertEquals("west", zones.of(null, client));
 
         setNetworks("west", "10.3.0.0/16");
-        node.refresh();
+        node.refreshIfPossible();
         assertEquals("unknown", zones.of(null, client));
         assertEquals("west", zone(node, "10.3.0.1"));
         assertEquals("east", zone(node, "10.1.0.1"));
 
-        document = Configuration.EMPTY;
-        node.refresh();
+        controller.state = ControllerState.EMPTY;
+        node.refreshIfPossible();
         assertEquals("west", zones.of(null, client));
     }
 
     @Test
     void usesCachedNetworksWithoutControllerLeader() throws IOException {
         setNetworks("east");
-        node(false).refresh();
+        node(false).refreshIfPossible();
 
-        hasLeader = false;
+        controller.hasLeader = false;
         NodeNetworks restarted = node(false);
-        assertThrows(ManagementException.class, restarted::refresh);
+        restarted.refreshIfPossible();
         assertEquals("unknown", zone(restarted, "10.1.0.1"));
         assertEquals("east", zone(node(true), "10.1.0.1"), "a node that has left the cluster");
+        assertEquals("unknown", zone(node(false), "10.1.0.1"));
 
-        Files.writeString(data.resolve("client-networks"), "damaged\n");
+        Files.writeString(data.resolve("metadata"), "damaged\n");
         assertEquals("east", zone(node(false), "10.1.0.1"));
     }
 
     @Test
     void describesEffectsOfChangedDocument() {
-        Configuration before = document;
+        Configuration before = Configuration.EMPTY;
         setNetworks("east");
+        Configuration document = controller.state.configuration();
         assertEquals(
                 List.of("Zone east: no client belongs to it by its address"),
                 NetworkTable.effects(before, document));

@@ -17,9 +17,8 @@ import io.waystation.management.Change;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.TestReport;
+import io.waystation.management.metadata.NodeMetadata;
 import io.waystation.management.oidc.TestProvider.Response;
-import io.waystation.management.service.ConsoleSynchronizer;
-import io.waystation.management.state.H2Database;
 import io.waystation.management.state.KeyValueCache;
 import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.cluster.ClusterId;
@@ -46,7 +45,7 @@ final class OidcConfigurationTest {
             TestProvider.settings(ISSUER, CLIENT, AUDIENCE, "");
 
     private final List<Change> audit = new ArrayList<>();
-    private H2Database database;
+    private NodeMetadata metadata;
     private KeyValueCache shared;
     private OidcConfiguration oidc;
 
@@ -71,8 +70,8 @@ final class OidcConfigurationTest {
 
     @BeforeEach
     void open(@TempDir Path directory) {
-        database = ConsoleSynchronizer.openDatabase(directory);
-        shared = new KeyValueCache(database, Optional.empty());
+        metadata = NodeMetadata.standalone(directory);
+        shared = metadata.store();
         oidc =
                 new OidcConfiguration(
                         new Administrator(audit, "admin", "127.0.0.1"),
@@ -83,7 +82,7 @@ final class OidcConfigurationTest {
 
     @AfterEach
     void close() {
-        database.close();
+        metadata.close();
     }
 
     @Test

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.waystation.management.alert.Setting;
 import io.waystation.management.cluster.MasterBalanceTest;
 import io.waystation.management.connect.BrokerGroup;
-import io.waystation.management.state.H2Database;
+import io.waystation.management.metadata.NodeMetadata;
 import io.waystation.management.state.KeyValueCache;
 
 import org.junit.jupiter.api.AfterEach;
@@ -16,7 +16,6 @@ import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /**
  * Tests when masters are rebalanced automatically: by default five minutes after the last change.
@@ -25,7 +24,7 @@ final class MasterRebalancerTest {
     private static final List<BrokerGroup> BALANCED = groups("n2", "n1", "n2");
     private static final List<BrokerGroup> CROWDED = groups("n1", "n1", "n2");
 
-    private H2Database database;
+    private NodeMetadata metadata;
     private KeyValueCache settings;
     private MasterRebalancer masters;
     private int count;
@@ -33,14 +32,14 @@ final class MasterRebalancerTest {
 
     @BeforeEach
     void open(@TempDir Path directory) {
-        database = ConsoleSynchronizer.openDatabase(directory.resolve("new"));
-        settings = new KeyValueCache(database, Optional.empty());
+        metadata = NodeMetadata.standalone(directory);
+        settings = metadata.store();
         masters = new MasterRebalancer(settings, () -> isOnDuty, () -> count++, Runnable::run);
     }
 
     @AfterEach
     void close() {
-        database.close();
+        metadata.close();
     }
 
     /** Returns two groups, the first with master n1 and the second with the given master. */

@@ -4,27 +4,20 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.waystation.controller.Configuration;
-import io.waystation.controller.ControllerState;
 import io.waystation.controller.KeyValues;
-import io.waystation.controller.VoterSet;
-import io.waystation.controller.admin.MetadataListener;
-import io.waystation.controller.admin.MetadataSource.Subscription;
 import io.waystation.management.alert.Setting;
-import io.waystation.management.state.KeyValueCache;
-import io.waystation.management.state.ManualSubscription;
-import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.cluster.ClusterId;
+import io.waystation.management.metadata.NodeMetadata;
+import io.waystation.management.state.ManualController;
 import io.waystation.spi.cluster.FeatureLevel;
 
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,58 +27,43 @@ final class NodeProtocolsTest {
     private static final String KEY = Setting.PROTOCOLS.key();
 
     @TempDir Path directory = Path.of("");
-    private final Store store = new Store();
-
-    private static final class Store implements KeyValueCache.Source {
-        final List<Subscription> subscriptions = new ArrayList<>();
-        KeyValues values = new KeyValues(1, Map.of(), List.of());
-
-        @Override
-        public Subscription subscribe(MetadataListener listener) {
-            subscriptions.add(
-                    new ManualSubscription(
-                            listener,
-                            () ->
-                                    ControllerState.of(
-                                                    List.of(), Configuration.EMPTY, VoterSet.NONE)
-                                            .with(values)));
-            return subscriptions.getLast();
-        }
-
-        @Override
-        public boolean change(long seenRevision, Map<String, String> changes) {
-            values = new KeyValues(seenRevision + 1, changes, List.of());
-            return true;
-        }
-
-        void publish() {
-            subscriptions.forEach(Subscription::refresh);
-        }
-    }
+    private final ManualController store = new ManualController();
+    private final Map<String, NodeMetadata> running = new HashMap<>();
 
     private NodeProtocols node(String name, FeatureLevel level, boolean isStandalone)
             throws IOException {
-        return new NodeProtocols(
-                Files.createDirectories(directory.resolve(name)),
-                ClusterFeatures.fixed(level, ClusterId.generate(new SecureRandom())),
-                isStandalone ? Optional.empty() : Optional.of(store));
+        Optional.ofNullable(running.remove(name)).ifPresent(NodeMetadata::close);
+        NodeMetadata node =
+                NodeMetadata.open(
+                        Files.createDirectories(directory.resolve(name)),
+                        ManualController.features(level),
+                        isStandalone ? Optional.empty() : Optional.of(store));
+        running.put(name, node);
+        return new NodeProtocols(node);
+    }
+
+    @AfterEach
+    void close() {
+        running.values().forEach(NodeMetadata::close);
     }
 
     @Test
     void newInstallationListens() throws IOException {
-        assertTrue(node("alone", FeatureLevel.V3, true).isEnabled("grpc"));
+        assertTrue(node("alone", FeatureLevel.V4, true).isEnabled("grpc"));
         NodeProtocols member = node("member", FeatureLevel.V1, false);
+        assertFalse(member.isEnabled("grpc"), "the cluster may be an upgraded one");
+        store.set(1, Map.of());
         store.publish();
         assertTrue(member.isEnabled("grpc"));
         assertTrue(
-                node("member", FeatureLevel.V3, false).isEnabled("grpc"), "also without a leader");
-        assertEquals(Map.of(), store.values.values());
+                node("member", FeatureLevel.V4, false).isEnabled("grpc"), "also without a leader");
+        assertEquals(Map.of(), store.state.keyValues().values());
     }
 
     @Test
     void upgradedStandaloneNodeStaysClosedAfterFinalization() throws IOException {
         assertFalse(node("alone", FeatureLevel.V2, true).isEnabled("grpc"));
-        assertFalse(node("alone", FeatureLevel.V3, true).isEnabled("grpc"));
+        assertFalse(node("alone", FeatureLevel.V4, true).isEnabled("grpc"));
     }
 
     @Test
@@ -93,11 +71,11 @@ final class NodeProtocolsTest {
         Setting role = Setting.JMS_LINK_ROLE;
         assertEquals(
                 "administrator",
-                node("new", FeatureLevel.V3, true).effective(role, KeyValues.EMPTY));
+                node("new", FeatureLevel.V4, true).effective(role, KeyValues.EMPTY));
         assertEquals(
                 "operator", node("old", FeatureLevel.V2, true).effective(role, KeyValues.EMPTY));
 
-        NodeProtocols finalized = node("old", FeatureLevel.V3, true);
+        NodeProtocols finalized = node("old", FeatureLevel.V4, true);
         assertEquals("operator", finalized.effective(role, KeyValues.EMPTY));
         KeyValues chosen = new KeyValues(1, Map.of(role.key(), "administrator"), List.of());
         assertEquals("administrator", finalized.effective(role, chosen));
@@ -105,19 +83,18 @@ final class NodeProtocolsTest {
 
     @Test
     void upgradedClusterAndItsLaterNodesWaitForTheOperator() throws IOException {
-        store.values = KeyValues.EMPTY;
+
         assertFalse(node("old", FeatureLevel.V2, false).isEnabled("grpc"));
         store.publish();
-        assertEquals(KeyValues.EMPTY, store.values);
+        assertEquals(KeyValues.EMPTY, store.state.keyValues());
 
-        store.subscriptions.clear();
-        store.values = new KeyValues(1, Map.of(), List.of());
+        store.set(1, Map.of());
         List<NodeProtocols> nodes =
-                List.of(node("old", FeatureLevel.V3, false), node("new", FeatureLevel.V3, false));
+                List.of(node("old", FeatureLevel.V4, false), node("new", FeatureLevel.V4, false));
         store.publish();
         assertEquals(
                 Map.of(KEY, "none", Setting.JMS_LINK_ROLE.key(), "operator"),
-                store.values.values());
+                store.state.keyValues().values());
         store.publish();
         assertTrue(nodes.stream().noneMatch(node -> node.isEnabled("grpc")));
 

@@ -9,7 +9,7 @@ import io.waystation.management.ManagementException;
 import io.waystation.management.audit.AuditEntry;
 import io.waystation.management.audit.AuditRecord;
 import io.waystation.management.audit.AuditStore;
-import io.waystation.management.service.ConsoleSynchronizer;
+import io.waystation.management.metadata.NodeMetadata;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,7 +39,7 @@ final class H2DatabaseTest {
     @Test
     void committedRecordsSurviveProcessKill(@TempDir Path directory) throws Exception {
         Path live = directory.resolve("live");
-        try (H2Database database = ConsoleSynchronizer.openDatabase(live)) {
+        try (H2Database database = NodeMetadata.openDatabase(live)) {
             AuditStore store = new AuditStore(database, "n1", 100);
             reuseSpaceImmediately(live);
             for (int i = 1; i <= 10; i++) {
@@ -58,7 +58,7 @@ final class H2DatabaseTest {
      */
     @Test
     void closesWhileAppendsAreBlocked(@TempDir Path directory) throws Exception {
-        H2Database database = ConsoleSynchronizer.openDatabase(directory.resolve("live"));
+        H2Database database = NodeMetadata.openDatabase(directory.resolve("live"));
         AuditStore store = new AuditStore(database, "n1", 100);
         AuditEntry entry = new AuditEntry(1, "vera", "here", "ACTION", "", "", "", "done");
         store.append(entry);
@@ -88,12 +88,12 @@ final class H2DatabaseTest {
 
     @Test
     void damageThatAQueryFindsRaisesAnAlarm(@TempDir Path directory) throws Exception {
-        try (H2Database database = ConsoleSynchronizer.openDatabase(directory)) {
+        try (H2Database database = NodeMetadata.openDatabase(directory)) {
             boolean unused =
                     database.update(
                             "insert into key_value select x, space(900) from system_range(1, 500)");
         }
-        try (H2Database database = ConsoleSynchronizer.openDatabase(directory)) {
+        try (H2Database database = NodeMetadata.openDatabase(directory)) {
             byte[] intact = Files.readAllBytes(directory.resolve(FILE));
             Files.write(directory.resolve(FILE), new byte[intact.length]);
             assertThrows(
@@ -127,7 +127,7 @@ final class H2DatabaseTest {
     }
 
     private static long newestIn(Path directory) {
-        try (H2Database database = ConsoleSynchronizer.openDatabase(directory)) {
+        try (H2Database database = NodeMetadata.openDatabase(directory)) {
             AuditStore store = new AuditStore(database, "n1", 100);
             return store.last(store.own()).map(AuditRecord::number).orElse(0L);
         }

@@ -12,7 +12,7 @@ import io.waystation.management.ManagementException;
 import io.waystation.management.audit.AuditEntry;
 import io.waystation.management.audit.AuditRecord;
 import io.waystation.management.audit.AuditStore;
-import io.waystation.management.service.ConsoleSynchronizer;
+import io.waystation.management.metadata.NodeMetadata;
 import io.waystation.management.state.H2Database;
 import io.waystation.management.syslog.Positions.Position;
 
@@ -103,7 +103,7 @@ final class SyslogFormatsTest {
 
     @Test
     void countsRecordsThatWereDeletedBeforeTheyWereSent(@TempDir Path directory) {
-        try (H2Database database = ConsoleSynchronizer.openDatabase(directory)) {
+        try (H2Database database = NodeMetadata.openDatabase(directory)) {
             AuditStore store = new AuditStore(database, "n1", 8);
             for (int i = 0; i < 20; i++) {
                 store.append(new AuditEntry(i, "ada", "here", "ACTION", "t" + i, "", "", "done"));

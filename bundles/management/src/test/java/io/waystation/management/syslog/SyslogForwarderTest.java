@@ -7,8 +7,8 @@ import io.waystation.controller.KeyValues;
 import io.waystation.management.audit.AuditEntry;
 import io.waystation.management.audit.AuditRecord;
 import io.waystation.management.audit.AuditStore;
+import io.waystation.management.metadata.NodeMetadata;
 import io.waystation.management.rpc.NodeCalls;
-import io.waystation.management.service.ConsoleSynchronizer;
 import io.waystation.management.state.H2Database;
 import io.waystation.management.syslog.ForwardingStatus.State;
 import io.waystation.management.syslog.Positions.Position;
@@ -38,7 +38,7 @@ final class SyslogForwarderTest {
     @Test
     void callsItsPeersOnlyWhileRecordsAreUnconfirmed(@TempDir Path directory) throws Exception {
         try (Socket refusing = new Socket();
-                H2Database database = ConsoleSynchronizer.openDatabase(directory);
+                H2Database database = NodeMetadata.openDatabase(directory);
                 TcpTransport second = start("n2", 1);
                 NodeCalls peer = new NodeCalls(second, true, () -> {});
                 TcpTransport first = start("n1", second.port());

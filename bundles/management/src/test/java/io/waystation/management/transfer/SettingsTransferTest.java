@@ -8,8 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.waystation.controller.KeyValues;
 import io.waystation.controller.compat.SharedLimits;
 import io.waystation.management.Change;
-import io.waystation.management.service.ConsoleSynchronizer;
-import io.waystation.management.state.H2Database;
+import io.waystation.management.metadata.NodeMetadata;
 import io.waystation.management.state.KeyValueCache;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.cluster.ClusterFeatures;
@@ -45,21 +44,21 @@ final class SettingsTransferTest {
     private final Site b;
     private long nowMs = 1_000;
 
-    SettingsTransferTest(@TempDir Path homeA, @TempDir Path homeB) {
+    SettingsTransferTest(@TempDir Path homeA, @TempDir Path homeB) throws IOException {
         a = new Site(homeA.resolve("data"));
         b = new Site(homeB.resolve("data"));
     }
 
     private final class Site {
         final Path data;
-        final H2Database database;
+        final NodeMetadata metadata;
         final KeyValueCache store;
         final SiteSettings link;
 
-        Site(Path data) {
-            this.data = data;
-            database = ConsoleSynchronizer.openDatabase(data);
-            store = new KeyValueCache(database, Optional.empty());
+        Site(Path data) throws IOException {
+            this.data = Files.createDirectory(data);
+            metadata = NodeMetadata.standalone(data);
+            store = metadata.store();
             link =
                     new SiteSettings(
                             store,
@@ -80,8 +79,8 @@ final class SettingsTransferTest {
 
     @AfterEach
     void close() {
-        a.database.close();
-        b.database.close();
+        a.metadata.close();
+        b.metadata.close();
     }
 
     @Test

@@ -101,17 +101,16 @@ final class OperatorCommandsTest {
             NodeApi admin = administrator(cluster.node("n1"));
             for (String name : List.of("first", "second", "third")) {
                 admin.post("/tokens", Map.of("name", name + "-token", "role", "VIEWER"));
-                assertOnAllDisks(cluster, "management/key-values", name + "-token");
+                assertOnAllDisks(cluster, name + "-token");
                 admin.post("/client-users", Map.of("accessKey", name + "-user"));
-                assertOnAllDisks(cluster, "client-access", name + "-user");
+                assertOnAllDisks(cluster, name + "-user");
             }
         }
     }
 
-    private static void assertOnAllDisks(Deployment cluster, String file, String text)
-            throws IOException {
+    private static void assertOnAllDisks(Deployment cluster, String text) throws IOException {
         for (String node : NODES) {
-            Path path = cluster.node(node).data().resolve(file);
+            Path path = cluster.node(node).data().resolve("metadata");
             assertTrue(
                     Files.exists(path)
                             && Files.readString(path, StandardCharsets.ISO_8859_1).contains(text),

@@ -290,6 +290,24 @@ class LayersTest {
                     .dependOnClassesThat()
                     .belongToAnyOf(GroupEngine.class);
 
+    /**
+     * Only the stores, the wiring and the exchange with backups and sites know earlier releases.
+     */
+    @ArchTest
+    static final ArchRule featuresDoNotUseCompat =
+            noClasses()
+                    .that()
+                    .resideOutsideOfPackages(
+                            "..compat",
+                            "io.waystation.controller",
+                            "io.waystation.management.metadata",
+                            "io.waystation.management.service",
+                            "io.waystation.management.state",
+                            "io.waystation.management.transfer")
+                    .should()
+                    .dependOnClassesThat()
+                    .resideInAPackage("io.waystation..compat");
+
     @ArchTest
     static final ArchRule namesAreNotGeneric =
             noClasses()

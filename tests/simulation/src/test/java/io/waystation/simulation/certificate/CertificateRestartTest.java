@@ -39,7 +39,7 @@ final class CertificateRestartTest {
             assertRefused("certificate is required", cluster, address, TlsOptions.disabled());
 
             cluster.nodes.kill(master);
-            Files.delete(cluster.nodes.node(master).data().resolve("client-access"));
+            Files.delete(cluster.nodes.node(master).data().resolve("metadata"));
             cluster.nodes.start(master);
             assertRefused("certificate is required", cluster, address, TlsOptions.disabled());
             assertRefused("not a trusted client CA", cluster, address, shop);

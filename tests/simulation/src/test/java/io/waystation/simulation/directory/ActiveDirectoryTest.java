@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
@@ -33,7 +34,8 @@ final class ActiveDirectoryTest {
     void followsNestedGroupsAndEndsTheSessionsOfDisabledAndExpiredAccounts(@TempDir Path directory)
             throws Exception {
         try (DirectoryProcess samba = DirectoryProcess.samba(directory.resolve("samba"));
-                SignInFixture node = new SignInFixture(directory.resolve("node"))) {
+                SignInFixture node =
+                        new SignInFixture(Files.createDirectory(directory.resolve("node")))) {
             for (String name : List.of("reader", "alice", "bob")) {
                 addUser(samba, name);
             }

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -41,7 +42,7 @@ final class LdapSignInTest {
     @BeforeEach
     void start() throws Exception {
         slapd = DirectoryProcess.slapd(directory.resolve("slapd"));
-        node = new SignInFixture(directory.resolve("node"));
+        node = new SignInFixture(Files.createDirectory(directory.resolve("node")));
         node.ldap.save(null, settings(slapd.ca(), READER, PEOPLE, slapd.ldaps()));
     }
 

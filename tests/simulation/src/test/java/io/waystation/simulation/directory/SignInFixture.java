@@ -14,8 +14,7 @@ import io.waystation.management.auth.SessionContext;
 import io.waystation.management.auth.SessionRegistry;
 import io.waystation.management.directory.Directory;
 import io.waystation.management.directory.LdapSignIn;
-import io.waystation.management.service.ConsoleSynchronizer;
-import io.waystation.management.state.H2Database;
+import io.waystation.management.metadata.NodeMetadata;
 import io.waystation.management.state.KeyValueCache;
 import io.waystation.spi.cluster.ClusterFeatures;
 
@@ -23,13 +22,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** One node's sign-in components, with a clock that the test advances. */
 final class SignInFixture implements AutoCloseable {
     private final AtomicLong nowMs = new AtomicLong(System.currentTimeMillis());
-    private final H2Database database;
+    private final NodeMetadata metadata;
     private final SessionRegistry sessions;
     final AuditStore audit;
     final ActionGuard guard;
@@ -38,9 +36,9 @@ final class SignInFixture implements AutoCloseable {
 
     SignInFixture(Path data) {
         InstantSource clock = () -> Instant.ofEpochMilli(nowMs.get());
-        database = ConsoleSynchronizer.openDatabase(data);
-        KeyValueCache shared = new KeyValueCache(database, Optional.empty());
-        audit = new AuditStore(database, "n1", 1_000);
+        metadata = NodeMetadata.standalone(data);
+        KeyValueCache shared = metadata.store();
+        audit = new AuditStore(metadata.database(), "n1", 1_000);
         sessions = new SessionRegistry(clock);
         guard =
                 new ActionGuard(
@@ -77,6 +75,6 @@ final class SignInFixture implements AutoCloseable {
 
     @Override
     public void close() {
-        database.close();
+        metadata.close();
     }
 }

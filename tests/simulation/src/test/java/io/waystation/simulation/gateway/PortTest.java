@@ -171,12 +171,11 @@ final class PortTest {
     void upgradedInstallationListensOnlyOnceTheOperatorEnablesIt() throws Exception {
         NodeApi unused = nodes.administrator();
         nodes.node(0).stop();
-        // The data of the second release is at level 2, and has no cached choice.
+        // The data of the second release is at level 2.
         Path features = nodes.node(0).data().resolve("cluster.properties");
         Files.writeString(
                 features,
                 Files.readString(features).replaceAll("featureLevel=\\d+", "featureLevel=2"));
-        Files.delete(nodes.node(0).data().resolve("client-protocols"));
         nodes.start(0);
         nodes.awaitState(0, State.NOT_FINALIZED);
         int master = nodes.master();

@@ -144,12 +144,11 @@ final class JmsLinkAccessTest {
     @Test
     void inAnUpgradedInstallationOperatorsStillLink() throws Exception {
         node.stop();
-        // The data of the second release is at level 2, and has no cached settings.
+        // The data of the second release is at level 2.
         Path features = node.data().resolve("cluster.properties");
         Files.writeString(
                 features,
                 Files.readString(features).replaceAll("featureLevel=\\d+", "featureLevel=2"));
-        Files.delete(node.data().resolve("client-protocols"));
         nodes.start(0);
         awaitJms();
         assertEquals(

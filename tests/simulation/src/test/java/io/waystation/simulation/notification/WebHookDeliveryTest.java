@@ -123,7 +123,7 @@ final class WebHookDeliveryTest {
             // A missing key would come from a3. A damaged value stays while the only voter is down.
             nodes.node("a2").stop();
             nodes.node("a1").kill();
-            damageASecret(nodes.node("a2").data().resolve("management/key-values"));
+            damageASecret(nodes.node("a2").data().resolve("metadata"));
             nodes.start("a2");
 
             awaitEvent(nodes, hook, "a3", "begun: node " + nodes.id("a2") + ": A stored secret");
