@@ -218,39 +218,83 @@ public final class Admin {
         return known.consistsOf(tables) ? known : new Settings<>(tables);
     }
 
-    /** Creates or updates a topic on every broker group. Omitted attributes keep their values. */
+    /**
+     * Creates or updates a topic on every broker group, but does not add it to a {@linkplain
+     * GroupTopics#weakness weaker} one. Omitted attributes keep their values.
+     *
+     * @throws WaystationException ({@code UNAVAILABLE}) if only weaker groups have a master
+     */
     public void putTopic(TopicConfig topic) {
-        putTopic(topic, masters());
+        checkName(topic);
+        boolean isStored = false;
+        for (String address : masters()) {
+            RemotingCommand request =
+                    putRequest(topic).add(WaystationRequestCode.UNLESS_WEAKER_FIELD, true);
+            isStored |=
+                    invoke(
+                            address,
+                            request,
+                            response -> !response.has(WaystationRequestCode.SKIPPED_FIELD));
+        }
+        if (!isStored) {
+            throw new WaystationException(
+                    Failure.UNAVAILABLE,
+                    "only weaker broker groups have a master now; try again, or name the groups");
+        }
+    }
+
+    /**
+     * Creates or updates a topic on the named broker groups or, if there are none, like {@link
+     * #putTopic(TopicConfig)}.
+     *
+     * @throws WaystationException ({@code UNAVAILABLE}) if a group is unknown or has no master;
+     *     nothing is changed then
+     */
+    public void putTopic(TopicConfig topic, Set<String> brokerGroups) {
+        if (brokerGroups.isEmpty()) {
+            putTopic(topic);
+            return;
+        }
+        List<GroupTopics> groups = new ArrayList<>();
+        brokerGroups.forEach(group -> groups.add(topicsOf(group)));
+        groups.forEach(group -> group.put(topic));
     }
 
     /** Changes a topic on the broker groups that have it. */
     public void changeTopic(TopicConfig topic) {
-        putTopic(topic, await(core.routes().refresh(topic.topicName())).masters().values());
+        putTopicAt(topic, await(core.routes().refresh(topic.topicName())).masters().values());
     }
 
-    void putTopic(TopicConfig topic, Collection<String> addresses) {
+    void putTopicAt(TopicConfig topic, Collection<String> addresses) {
+        checkName(topic);
+        addresses.forEach(address -> update(address, putRequest(topic)));
+    }
+
+    private static void checkName(TopicConfig topic) {
         String problem = Names.topicProblem(topic.topicName());
         if (problem != null) {
             throw new IllegalArgumentException(problem + ": '" + topic.topicName() + "'");
         }
+    }
+
+    private static RemotingCommand putRequest(TopicConfig topic) {
         StringJoiner attributes = new StringJoiner(",");
         topic.attributes().forEach((name, value) -> attributes.add("+" + name + "=" + value));
-        for (String address : addresses) {
-            RemotingCommand request =
-                    request(RequestCode.UPDATE_AND_CREATE_TOPIC)
-                            .add("topic", topic.topicName())
-                            .add("defaultTopic", Names.AUTO_CREATE_TOPIC)
-                            .add("readQueueNums", topic.readQueueNums())
-                            .add("writeQueueNums", topic.writeQueueNums())
-                            .add("perm", topic.perm())
-                            .add("topicFilterType", "SINGLE_TAG")
-                            .add("topicSysFlag", 0)
-                            .add("order", topic.order());
-            if (attributes.length() > 0) {
-                request.add("attributes", attributes.toString());
-            }
-            update(address, request);
+
+        RemotingCommand request =
+                request(RequestCode.UPDATE_AND_CREATE_TOPIC)
+                        .add("topic", topic.topicName())
+                        .add("defaultTopic", Names.AUTO_CREATE_TOPIC)
+                        .add("readQueueNums", topic.readQueueNums())
+                        .add("writeQueueNums", topic.writeQueueNums())
+                        .add("perm", topic.perm())
+                        .add("topicFilterType", "SINGLE_TAG")
+                        .add("topicSysFlag", 0)
+                        .add("order", topic.order());
+        if (attributes.length() > 0) {
+            request.add("attributes", attributes.toString());
         }
+        return request;
     }
 
     /**

@@ -51,7 +51,16 @@ public final class GroupTopics {
 
     /** Creates or updates a topic on this broker group only, like {@link Admin#putTopic}. */
     public void put(TopicConfig topic) {
-        admin.putTopic(topic, Collections.singleton(master));
+        admin.putTopicAt(topic, Collections.singleton(master));
+    }
+
+    /**
+     * Returns why this broker group is weaker than another, so that new topics leave it out by
+     * default: {@code ONE_COPY} or {@code ASYNC}. Returns an empty string if it is not weaker, or
+     * the broker does not report it.
+     */
+    public String weakness() {
+        return admin.brokerRuntime(master).getOrDefault("waystation.weakness", "");
     }
 
     /** Deletes a topic with its messages. */

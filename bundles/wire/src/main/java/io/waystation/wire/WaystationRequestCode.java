@@ -18,6 +18,15 @@ public final class WaystationRequestCode {
     public static final String RESET_FIELD = "waystationReset";
 
     /**
+     * The header field that lets a broker group skip the creation of a topic if it is weaker than
+     * another group.
+     */
+    public static final String UNLESS_WEAKER_FIELD = "waystationUnlessWeaker";
+
+    /** The header field of a response that reports such a skipped creation. */
+    public static final String SKIPPED_FIELD = "waystationSkipped";
+
+    /**
      * The header field that marks a pull or offset commit as coming from a consumer whose offsets
      * the broker stores. It is needed because such a request can reach a new master before the
      * consumer's heartbeat does.

@@ -336,7 +336,13 @@ final class ScenarioRun {
                             .getConsumeStats(deployment.address(broker), name, topic, TIMEOUT_MS)
                             .getOffsetTable());
         }
-        return all;
+        return withoutRemovedQueues(all);
+    }
+
+    /** Unlike RocketMQ, Waystation reports a removed queue for as long as it has messages. */
+    private <T> Map<MessageQueue, T> withoutRemovedQueues(Map<MessageQueue, T> table) {
+        table.keySet().removeIf(queue -> queue.getQueueId() >= queues);
+        return table;
     }
 
     private void recordTopic() throws Exception {
@@ -351,7 +357,11 @@ final class ScenarioRun {
                                     topic.getPerm()));
             record(
                     "offsets",
-                    deployment.api().getTopicStatsInfo(address, name, TIMEOUT_MS).getOffsetTable(),
+                    withoutRemovedQueues(
+                            deployment
+                                    .api()
+                                    .getTopicStatsInfo(address, name, TIMEOUT_MS)
+                                    .getOffsetTable()),
                     offsets ->
                             offsets.getMinOffset()
                                     + ".."

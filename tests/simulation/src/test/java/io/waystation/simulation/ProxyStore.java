@@ -45,6 +45,11 @@ class ProxyStore implements GroupStore {
     }
 
     @Override
+    public int queueIdLimit(int topicNumber) {
+        return real.queueIdLimit(topicNumber);
+    }
+
+    @Override
     public MessageFinder finder() {
         return real.finder();
     }

@@ -86,10 +86,10 @@ public final class AuditFilter implements RequestHandler {
                 error -> new ClientChange(user, address, action, target, details, shorten(error));
         Consumer<RemotingCommand> audit =
                 response -> {
-                    if (jms == null) {
-                        access.audit(entry.apply(error(response)));
-                    } else {
+                    if (jms != null) {
                         auditJms(jms, response, entry);
+                    } else if (!response.has(WaystationRequestCode.SKIPPED_FIELD)) {
+                        access.audit(entry.apply(error(response)));
                     }
                 };
         try {

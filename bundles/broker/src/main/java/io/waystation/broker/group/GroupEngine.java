@@ -23,6 +23,7 @@ import io.waystation.broker.group.metadata.LockCommands;
 import io.waystation.broker.group.metadata.LockWriter;
 import io.waystation.broker.group.metadata.OffsetCommands;
 import io.waystation.broker.group.metadata.OffsetWriter;
+import io.waystation.broker.group.metadata.RedeliveryLog;
 import io.waystation.broker.group.metadata.ResetLog;
 import io.waystation.broker.group.metadata.StateLimits;
 import io.waystation.broker.group.metadata.TopicCommands;
@@ -58,6 +59,7 @@ import io.waystation.spi.replication.Replica;
 import io.waystation.spi.replication.ReplicationStrategy;
 import io.waystation.spi.store.GroupStore;
 
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -96,6 +98,7 @@ public final class GroupEngine {
     private final ReplicaLifecycle lifecycle;
     private final CommandQueue commands;
     private final ResetLog resets;
+    private final RedeliveryLog redeliveries;
     private final JmsLog jmsLog;
     private final ReplicaView replica;
     private final GroupFeature features;
@@ -159,23 +162,22 @@ public final class GroupEngine {
                         this::isDiskFull,
                         this::isHandingOver);
         commands = new CommandQueue(executor, lifecycle, site, pipeline);
+        BooleanSupplier isEverySiteAtLevel4 =
+                () ->
+                        environment.features().isEnabled(FeatureLevel.V4)
+                                && site.fence().peerSupports(FeatureLevel.V4);
         settings =
                 new GroupSettings(
                         setup,
                         new GroupSettings.Parts(
-                                state,
-                                store,
-                                pipeline,
-                                lifecycle::options,
-                                () ->
-                                        environment.features().isEnabled(FeatureLevel.V4)
-                                                && site.fence().peerSupports(FeatureLevel.V4)),
+                                state, store, pipeline, lifecycle::options, isEverySiteAtLevel4),
                         commands);
         applier = new Applier(store, state, site.state());
         arrivals = new ArrivalNotifier(this::arrived);
         StateLimits limits = new StateLimits(state, lifecycle.alarms().ofMaster());
         offsets = new OffsetWriter(overlay, pipeline, batchedOffsets, limits, executor, commands);
         resets = new ResetLog(store, pipeline, offsets, environment, commands);
+        redeliveries = new RedeliveryLog(store, pipeline, isEverySiteAtLevel4, commands);
         topics =
                 new TopicWriter(
                         () -> settings.rules().topics(),
@@ -263,6 +265,10 @@ public final class GroupEngine {
      */
     public ResetLog resets() {
         return resets;
+    }
+
+    public RedeliveryLog redeliveries() {
+        return redeliveries;
     }
 
     public LockCommands locks() {

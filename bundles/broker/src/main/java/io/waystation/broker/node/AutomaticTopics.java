@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * Propagates auto-created topics to all broker groups: when a send has created a topic in one
  * group, the master of every other group creates it too. Does nothing if topic auto-creation is
- * disabled. Confined to the group's executor.
+ * disabled, or this group is weaker than another. Confined to the group's executor.
  */
 final class AutomaticTopics {
     private static final Logger LOG = LoggerFactory.getLogger(AutomaticTopics.class);
@@ -30,6 +30,7 @@ final class AutomaticTopics {
 
     private final BrokerContext context;
     private final TopicCommands topicCommands;
+    private final RoutePublisher routes;
     private final SerialExecutor executor;
 
     /**
@@ -44,9 +45,14 @@ final class AutomaticTopics {
      */
     private Map<String, TopicRoute> lastSynced = Map.of();
 
-    AutomaticTopics(BrokerContext context, TopicCommands topicCommands, SerialExecutor executor) {
+    AutomaticTopics(
+            BrokerContext context,
+            TopicCommands topicCommands,
+            RoutePublisher routes,
+            SerialExecutor executor) {
         this.context = context;
         this.topicCommands = topicCommands;
+        this.routes = routes;
         this.executor = executor;
     }
 
@@ -57,8 +63,8 @@ final class AutomaticTopics {
     void poll() {
         executor.schedule(TICK_NS, this::poll);
         Map<String, TopicRoute> desired = context.routes().automaticTopics();
-        boolean isEnabled =
-                context.rules().topics().createsTopics() && context.replica().isMaster();
+        routes.refreshTemplate();
+        boolean isEnabled = context.replica().isMaster() && routes.createsTopics();
         if (!isEnabled) {
             lastSynced = Map.of();
         } else if (desired != lastSynced) {

@@ -119,7 +119,7 @@ public final class Broker implements AutoCloseable {
                 services.sessions().redelivery().restoredAt(store.log().bounds().endPosition());
             }
             AutomaticTopics automaticTopics =
-                    new AutomaticTopics(services.context(), engine.topics(), executor);
+                    new AutomaticTopics(services.context(), engine.topics(), routes, executor);
             jms =
                     new JmsService(
                             engine.jms(),

@@ -66,7 +66,14 @@ final class ClientServices implements AutoCloseable {
                         node.clientZones(),
                         node.routes(),
                         engine.replica()::isMaster);
-        sessions = new Sessions(engine.view(), engine.replica(), engine.topics(), clock, zones);
+        sessions =
+                new Sessions(
+                        engine.view(),
+                        engine.replica(),
+                        engine.topics(),
+                        engine.redeliveries(),
+                        clock,
+                        zones);
         traffic = new Traffic(clock, new ZoneTraffic(zones::zoneOf, engine.view()));
         clients = new SeenClients(clock);
         context =

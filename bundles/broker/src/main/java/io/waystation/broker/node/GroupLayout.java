@@ -166,6 +166,14 @@ final class GroupLayout {
         }
 
         @Override
+        public List<GroupName> replicatedGroups() {
+            return topology.current().groups().values().stream()
+                    .filter(each -> each.members().size() > 1 && !each.isDraining())
+                    .map(GroupDefinition::name)
+                    .toList();
+        }
+
+        @Override
         public boolean isDraining() {
             return topology.current().isDraining(group);
         }

@@ -6,6 +6,7 @@ import io.waystation.broker.group.format.Names;
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.lifecycle.GroupStatus;
 import io.waystation.broker.remoting.BrokerOptions;
+import io.waystation.broker.remoting.GroupDurability;
 import io.waystation.spi.Term;
 import io.waystation.spi.env.NodeClock;
 import io.waystation.spi.env.SerialExecutor;
@@ -25,8 +26,10 @@ public final class RoutePublisher {
     private final String address;
     private final GroupEngine engine;
     private final FloatingEndpoint floating;
+    private final GroupDurability durability;
     private Term term = Term.NONE;
     private boolean isMaster;
+    private boolean offersTemplate;
     private volatile boolean isPublished;
 
     RoutePublisher(
@@ -38,6 +41,7 @@ public final class RoutePublisher {
         this.engine = engine;
         this.registry = registry;
         this.options = options;
+        this.durability = new GroupDurability(options, engine.replica(), registry);
         this.address = port.endpoint();
         this.floating =
                 new FloatingEndpoint(
@@ -104,13 +108,18 @@ public final class RoutePublisher {
         term = newTerm;
         isMaster = true;
         List<TopicRoute> topics = new ArrayList<>();
-        if (engine.settings().rules().topics().createsTopics()) {
+        offersTemplate = createsTopics();
+        if (offersTemplate) {
             topics.add(template());
         }
-        topics.add(systemTopic(Names.TRACE_TOPIC));
+        topics.add(durability.announce(systemTopic(Names.TRACE_TOPIC)));
         topics.add(systemTopic(Names.replyTopic(options.cluster())));
         engine.view().topics().forEach(topic -> topics.add(route(topic)));
         registry.publishTopics(options.group(), term, topics);
+        if (!offersTemplate) {
+            // An earlier master may have published it.
+            registry.withdrawTopics(options.group(), term, List.of(Names.TEMPLATE_TOPIC));
+        }
         publish(BrokerOptions.Replicas.MASTER_ID, masterAddress);
     }
 
@@ -172,12 +181,25 @@ public final class RoutePublisher {
                         term));
     }
 
+    /** Returns whether automatically created topics belong in this group. */
+    boolean createsTopics() {
+        return engine.settings().rules().topics().createsTopics() && !durability.isWeaker();
+    }
+
+    /** Updates the template topic if this group has become weaker than another, or no longer is. */
+    void refreshTemplate() {
+        if (isMaster && offersTemplate != createsTopics()) {
+            rulesChanged();
+        }
+    }
+
     /** Updates the template topic after the rules for creating topics have changed. */
     void rulesChanged() {
         if (!isMaster) {
             return;
         }
-        if (engine.settings().rules().topics().createsTopics()) {
+        offersTemplate = createsTopics();
+        if (offersTemplate) {
             registry.publishTopics(options.group(), term, List.of(template()));
         } else {
             registry.withdrawTopics(options.group(), term, List.of(Names.TEMPLATE_TOPIC));
@@ -194,7 +216,7 @@ public final class RoutePublisher {
         }
         if (!changed.isEmpty()) {
             registry.publishTopics(
-                    options.group(), term, changed.stream().map(RoutePublisher::route).toList());
+                    options.group(), term, changed.stream().map(this::route).toList());
         }
     }
 
@@ -219,12 +241,13 @@ public final class RoutePublisher {
         return new TopicRoute(topic, 1, 1, TopicSettings.READ | TopicSettings.WRITE, 0);
     }
 
-    private static TopicRoute route(TopicSettings topic) {
-        return new TopicRoute(
-                topic.name(),
-                topic.readQueues(),
-                topic.writeQueues(),
-                topic.permissions() & ~TopicSettings.MESSAGE_TYPE,
-                topic.systemFlag());
+    private TopicRoute route(TopicSettings topic) {
+        return durability.announce(
+                new TopicRoute(
+                        topic.name(),
+                        topic.readQueues(),
+                        topic.writeQueues(),
+                        topic.permissions() & ~TopicSettings.MESSAGE_TYPE,
+                        topic.systemFlag()));
     }
 }

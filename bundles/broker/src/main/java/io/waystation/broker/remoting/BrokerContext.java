@@ -117,20 +117,25 @@ public record BrokerContext(
     }
 
     /**
-     * Returns a topic's settings after checking that it has the given queue.
+     * Returns a topic's settings after checking that it has the given queue, which may be a removed
+     * one.
      *
      * @throws WireException with {@code TOPIC_NOT_EXIST} if the topic does not exist, or {@code
      *     INVALID_PARAMETER} if the queue does not exist
      */
     public TopicSettings topicWithQueue(String name, int queueId) {
         TopicSettings topic = topic(name);
-        int queues = Math.max(topic.readQueues(), topic.writeQueues());
-        if (queueId < 0 || queueId >= queues) {
+        int queues = topic.queues();
+        if (!view.queues().contains(topic, queueId)) {
             throw new WireException(
                     ResponseCode.INVALID_PARAMETER,
                     "topic " + name + " has " + queues + " queues: there is no queue " + queueId);
         }
         return topic;
+    }
+
+    public GroupDurability durability() {
+        return new GroupDurability(options, replica, routes);
     }
 
     /**

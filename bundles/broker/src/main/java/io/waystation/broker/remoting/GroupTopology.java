@@ -24,6 +24,11 @@ public interface GroupTopology {
         return List.of();
     }
 
+    /** Returns the groups that have several replicas and are not being deleted. */
+    default List<GroupName> replicatedGroups() {
+        return List.of();
+    }
+
     /** Returns whether the group refuses new messages because it is about to be deleted. */
     default boolean isDraining() {
         return false;

@@ -104,7 +104,7 @@ public final class LogContent {
     }
 
     private boolean hasUsedQueue(TopicSettings topic) {
-        return IntStream.range(0, Math.max(topic.readQueues(), topic.writeQueues()))
+        return IntStream.range(0, store.queueIdLimit(topic.number()))
                 .anyMatch(id -> store.queue(topic.queue(id)).nextOffset() > 0);
     }
 

@@ -189,7 +189,7 @@ public record OpenReplica(
         long queues = 0;
         for (TopicSettings topic :
                 view.topics().stream().sorted(Comparator.comparing(TopicSettings::name)).toList()) {
-            for (int id = 0; id < Math.max(topic.readQueues(), topic.writeQueues()); id++) {
+            for (int id = 0; id < topic.queues(); id++) {
                 offsets.update(
                         ByteBuffer.allocate(2 * Long.BYTES)
                                 .putLong(topic.queue(id))

@@ -169,6 +169,15 @@ public final class MemoryGroupStore implements GroupStore {
     }
 
     @Override
+    public int queueIdLimit(int topicNumber) {
+        return queues.keySet().stream()
+                .filter(queue -> queue >>> Integer.SIZE == topicNumber)
+                .mapToInt(queue -> queue.intValue() + 1)
+                .max()
+                .orElse(0);
+    }
+
+    @Override
     public MessageFinder finder() {
         return new Finder();
     }

@@ -34,6 +34,15 @@ public record Topic(
                 Boolean.parseBoolean(config.attributes().get(TopicConfig.LOCAL_FIRST)));
     }
 
+    /** Returns whether producers write to some, but not all, of the read queues. */
+    public boolean hasDrainingQueues() {
+        return writeQueues > 0 && writeQueues < readQueues;
+    }
+
+    public Topic withReadQueues(int queues) {
+        return new Topic(name, queues, writeQueues, readable, writable, ordered, localFirst);
+    }
+
     @Override
     public int compareTo(Topic other) {
         return name.compareTo(other.name);

@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -29,6 +30,9 @@ final class TopicAssignment {
     private final Set<String> desired;
     private final boolean isEverywhere;
 
+    /** The weaker groups, unless the operator has named the groups. */
+    private final Set<String> avoided;
+
     /**
      * The topics of each broker group, by group name. Requests to a group without a master fail.
      */
@@ -37,7 +41,8 @@ final class TopicAssignment {
     /**
      * Creates an assignment.
      *
-     * @param desired the broker groups that are to host the topics; empty for all
+     * @param desired the broker groups that are to host the topics; empty for all except the weaker
+     *     ones, which then keep the topics that they have
      * @throws ManagementException NOT_FOUND if one of the groups does not exist
      */
     TopicAssignment(Admin admin, Set<String> desired) {
@@ -50,6 +55,10 @@ final class TopicAssignment {
         }
         isEverywhere = desired.isEmpty();
         this.desired = isEverywhere ? groups.keySet() : desired;
+        avoided =
+                groups.keySet().stream()
+                        .filter(group -> isEverywhere && !topicsOf(group).weakness().isEmpty())
+                        .collect(Collectors.toSet());
     }
 
     /**
@@ -97,8 +106,9 @@ final class TopicAssignment {
                 desired.stream()
                         .filter(
                                 group ->
-                                        !placement.containsKey(group)
-                                                || placement.get(group).perm() != permissions)
+                                        placement.containsKey(group)
+                                                ? placement.get(group).perm() != permissions
+                                                : !avoided.contains(group))
                         .map(group -> new TopicMove(topic, group, Kind.ADD)),
                 placement.keySet().stream()
                         .filter(group -> !desired.contains(group))
@@ -220,7 +230,11 @@ final class TopicAssignment {
         }
         for (String consumer : consumers) {
             long own = topics.backlog(consumer, topic);
-            long retries = topics.backlog(consumer, Names.retryTopic(consumer) + "_" + topic);
+            long retries =
+                    Stream.of("_", "+")
+                            .map(separator -> Names.retryTopic(consumer) + separator + topic)
+                            .mapToLong(popRetries -> topics.backlog(consumer, popRetries))
+                            .sum();
             if (own + retries > 0) {
                 left.add(own + retries + " messages for " + consumer);
             }

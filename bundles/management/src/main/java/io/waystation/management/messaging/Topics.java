@@ -4,6 +4,7 @@ import io.waystation.client.Admin;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
+import io.waystation.management.Endpoint;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Rejection;
@@ -94,16 +95,87 @@ public final class Topics {
         return cluster.topics().stream().filter(topic -> topic.name().equals(name)).findFirst();
     }
 
-    /** Creates a topic in every broker group. */
+    /**
+     * Returns all running broker groups. {@code name} is empty for a topic that is yet to be
+     * created.
+     */
+    @Endpoint(
+            route = "GET /topics/{name}/broker-groups",
+            action = "SEE_TOPICS",
+            summary =
+                    "Lists the broker groups, whether they have a topic, and whether they are"
+                            + " weaker")
+    public List<TopicHost> hosts(String name) {
+        return context.read(SEE_TOPICS, () -> TopicHost.list(cluster.admin(), name));
+    }
+
+    /** Creates a topic in every broker group except the weaker ones. */
     public void create(Topic topic) {
+        create(topic, Set.of());
+    }
+
+    /**
+     * Creates a topic.
+     *
+     * @param groups its broker groups; empty for all except the weaker ones
+     */
+    public void create(Topic topic, Set<String> groups) {
+        String where = groups.isEmpty() ? "" : " groups=" + String.join("+", new TreeSet<>(groups));
         context.change(
                 CREATE_TOPIC,
-                new Change(topic.name(), "", topic.describe()),
+                new Change(topic.name(), "", topic.describe() + where),
                 () -> {
                     if (current(topic.name()).isPresent()) {
                         throw Rejection.ALREADY_EXISTS.exception(topic.name());
                     }
-                    cluster.admin().putTopic(config(topic));
+                    cluster.admin().putTopic(config(topic), groups);
+                });
+    }
+
+    /** Returns the messages that consumers could not reach with the given settings. */
+    public HiddenMessages previewChange(String name, int readQueues, boolean readable) {
+        return context.read(
+                SEE_TOPICS,
+                () -> {
+                    checkQueues(readQueues);
+                    return HiddenMessages.beyond(cluster.admin(), name, readable ? readQueues : 0);
+                });
+    }
+
+    /**
+     * Lowers a topic's read queues to the number of its write queues.
+     *
+     * @throws ManagementException CONFLICT if that would hide unread messages
+     */
+    @Endpoint(
+            route = "POST /topics/{name}/remove-drained-queues",
+            action = "CHANGE_TOPIC",
+            summary =
+                    "Lowers the read queues to the write queues; responds with 409 while that would"
+                            + " hide unread messages")
+    public Topic removeDrainedQueues(String name) {
+        return context.apply(
+                CHANGE_TOPIC,
+                new Change(name, "", "readQueues=writeQueues"),
+                () -> {
+                    Topic now = current(name).orElseThrow(() -> Rejection.NO_TOPIC.exception(name));
+                    if (!now.hasDrainingQueues()) {
+                        throw new ManagementException(
+                                Reason.INVALID, "Topic " + name + " has no draining queues");
+                    }
+                    long unread =
+                            HiddenMessages.beyond(cluster.admin(), name, now.writeQueues())
+                                    .unread();
+                    if (unread > 0) {
+                        throw new ManagementException(
+                                Reason.CONFLICT,
+                                "The queues still have "
+                                        + unread
+                                        + " unread messages; consume them first");
+                    }
+                    Topic desired = now.withReadQueues(now.writeQueues());
+                    cluster.admin().changeTopic(config(desired));
+                    return desired;
                 });
     }
 
@@ -188,7 +260,7 @@ public final class Topics {
     /**
      * Previews assigning a topic to exactly the given broker groups.
      *
-     * @param groups the target groups; empty for all
+     * @param groups the target groups; empty for all except the weaker ones that lack the topic
      * @throws ManagementException NOT_FOUND if the topic or a group does not exist
      */
     public List<TopicMove> previewSpread(String name, Set<String> groups) {

@@ -40,12 +40,28 @@ public record TopicsApi(Topics topics) {
     @Endpoint(
             route = "POST /topics",
             action = "CREATE_TOPIC",
-            summary = "Creates a topic in every broker group",
+            summary = "Creates a topic in broker groups (default: all except weaker ones)",
             lenient = true)
-    Topic create(@Default("") String name, @Default("8") int queues) {
+    Topic create(
+            @Default("") String name, @Default("8") int queues, @Default("") Set<String> groups) {
         Topic topic = new Topic(name, queues, queues, true, true, false, false);
-        topics.create(topic);
+        topics.create(topic, groups);
         return topic;
+    }
+
+    @Endpoint(
+            route = "GET /topics/{name}/hidden-messages",
+            action = "SEE_TOPICS",
+            summary =
+                    "Counts the messages that consumers cannot reach, now or with the given"
+                            + " settings")
+    HiddenMessages hiddenMessages(
+            String name, @Nullable Integer readQueues, @Nullable Boolean readable) {
+        Topic now = get(name);
+        return topics.previewChange(
+                name,
+                Objects.requireNonNullElse(readQueues, now.readQueues()),
+                Objects.requireNonNullElse(readable, now.readable()));
     }
 
     @Endpoint(
@@ -102,7 +118,9 @@ public record TopicsApi(Topics topics) {
     @Endpoint(
             route = "GET /spread",
             action = "SEE_TOPICS",
-            summary = "Previews assigning all topics to broker groups (default: all)")
+            summary =
+                    "Previews assigning all topics to broker groups (default: all except weaker"
+                            + " ones)")
     List<TopicMove> previewSpreadAll(@Default("") Set<String> groups) {
         return topics.previewSpread(groups);
     }
@@ -110,7 +128,8 @@ public record TopicsApi(Topics topics) {
     @Endpoint(
             route = "GET /topics/{name}/spread",
             action = "SEE_TOPICS",
-            summary = "Previews assigning a topic to broker groups (default: all)")
+            summary =
+                    "Previews assigning a topic to broker groups (default: all except weaker ones)")
     List<TopicMove> previewSpread(String name, @Default("") Set<String> groups) {
         return topics.previewSpread(name, groups);
     }

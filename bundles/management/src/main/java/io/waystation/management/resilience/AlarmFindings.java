@@ -41,7 +41,8 @@ final class AlarmFindings {
                     "SETTING_IGNORED",
                     "SET_ASIDE",
                     "UNREAD_DELETED",
-                    "UNREAD_EXPIRING");
+                    "UNREAD_EXPIRING",
+                    "UNREAD_HIDDEN");
 
     /**
      * The alarm kinds that the master keeps reporting for an hour after the affected replica was

@@ -57,6 +57,8 @@ final class TopicExpansion {
                 usesJms
                         ? jms.destinations().stream().map(JmsDestination::rocketmqTopic).toList()
                         : List.of();
+        // A weaker group gets a topic only if it is named.
+        boolean isDefault = admin.topicsOf(name).weakness().isEmpty();
         for (Topic topic : topics.list(false)) {
             Map<String, Integer> places = permissions.getOrDefault(topic.name(), Map.of());
             if (places.containsKey(name)) {
@@ -71,7 +73,7 @@ final class TopicExpansion {
             } else {
                 Set<String> target = new TreeSet<>(places.keySet());
                 target.add(name);
-                targets.put(topic.name(), target.equals(groups) ? Set.of() : target);
+                targets.put(topic.name(), isDefault && target.equals(groups) ? Set.of() : target);
                 steps.add(Kind.ADD_TOPIC.with(topic.name(), name));
             }
         }

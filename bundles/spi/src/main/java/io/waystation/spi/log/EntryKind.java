@@ -106,6 +106,12 @@ public final class EntryKind {
      */
     public static final int OFFSET_RESET = 41;
 
+    /**
+     * How far a consumer group has received a queue again after a loss of data. Requires feature
+     * level 4.
+     */
+    public static final int REDELIVERY = 46;
+
     /** The group's data settings, such as its retention limits. Requires feature level 4. */
     public static final int DATA_SETTINGS = 42;
 

@@ -2,6 +2,7 @@ package io.waystation.spi.store;
 
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.log.BatchRecord;
+import io.waystation.spi.log.MessageEntry;
 import io.waystation.spi.log.MessageLog;
 
 import org.jspecify.annotations.Nullable;
@@ -48,6 +49,18 @@ public interface GroupStore extends AutoCloseable {
      * for as long as the store is open.
      */
     QueueIndex queue(long queue);
+
+    /**
+     * Returns an exclusive upper bound on the ids of a topic's queues that have ever had a message.
+     * The default tests each of the 1,024 possible queues; a store should use its index.
+     */
+    default int queueIdLimit(int topicNumber) {
+        int limit = 1024;
+        while (limit > 0 && queue(MessageEntry.queue(topicNumber, limit - 1)).nextOffset() == 0) {
+            limit--;
+        }
+        return limit;
+    }
 
     /** Returns the interface for looking up messages by log position, key and time. */
     MessageFinder finder();

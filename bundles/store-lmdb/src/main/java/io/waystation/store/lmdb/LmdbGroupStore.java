@@ -44,7 +44,9 @@ import org.slf4j.LoggerFactory;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -83,6 +85,7 @@ final class LmdbGroupStore implements GroupStore {
     private final LmdbStateTable state;
     private final LogSources sources;
     private final QueueTable queues = new QueueTable();
+    private final Map<Integer, Integer> queueIdLimits = new ConcurrentHashMap<>();
     private final Indexer indexer;
     private final WriteThrottle throttle;
     private final LmdbMessageLog messageLog;
@@ -268,6 +271,8 @@ final class LmdbGroupStore implements GroupStore {
     }
 
     private LmdbQueueIndex newQueue(long queue) {
+        int topic = (int) (queue >>> Integer.SIZE);
+        queueIdLimits.merge(topic, Math.max(queueIdLimit(topic), (int) queue + 1), Math::max);
         return new LmdbQueueIndex(queue, stateEnvironment.nextOffset(queue), sources);
     }
 
@@ -292,6 +297,15 @@ final class LmdbGroupStore implements GroupStore {
     @Override
     public QueueIndex queue(long queue) {
         return queues.getOrCreate(queue, this::newQueue);
+    }
+
+    @Override
+    public int queueIdLimit(int topicNumber) {
+        Integer known = queueIdLimits.get(topicNumber);
+        return known != null
+                ? known
+                : queueIdLimits.merge(
+                        topicNumber, stateEnvironment.queueIdLimit(topicNumber), Math::max);
     }
 
     @Override

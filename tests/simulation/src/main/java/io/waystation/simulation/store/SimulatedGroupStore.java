@@ -95,6 +95,15 @@ public final class SimulatedGroupStore implements GroupStore {
     }
 
     @Override
+    public int queueIdLimit(int topicNumber) {
+        return disk.tables.queues.keySet().stream()
+                .filter(queue -> queue >>> Integer.SIZE == topicNumber)
+                .mapToInt(queue -> queue.intValue() + 1)
+                .max()
+                .orElse(0);
+    }
+
+    @Override
     public MessageFinder finder() {
         return new SimulatedFinder(disk.tables);
     }

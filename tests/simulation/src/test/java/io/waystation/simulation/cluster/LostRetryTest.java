@@ -21,6 +21,8 @@ import io.waystation.wire.body.MessageQueue;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -158,16 +160,10 @@ class LostRetryTest {
     @Tag("full")
     @Tag("accidents")
     void aRestoreWithoutAGapRedirectsTheConsumerToo() throws Exception {
-        Path backup = directory.resolve("backup");
+        Path restored;
         try (ThreeBrokers old = new ThreeBrokers(directory.resolve("old"), AsyncStrategy::new)) {
             new GroupOperator(old).send(TOPIC, "m", 20);
-            old.awaitEqual();
-            old.broker(old.awaitSettled()).maintenance().backup(backup, null, (_, _) -> {});
-        }
-        Path restored = directory.resolve("new");
-        for (NodeId node : ThreeBrokers.NODES) {
-            RestorePoint.endOf(Backup.in(backup).getFirst())
-                    .restoreTo(restored.resolve(node.value()).resolve("g1"), false, 0);
+            restored = restoreCopy(old, "new", 0);
         }
         try (ThreeBrokers brokers = new ThreeBrokers(restored, AsyncStrategy::new);
                 RawClient consumer =
@@ -186,22 +182,14 @@ class LostRetryTest {
     void aConsumerAtTheFirstOfTwoGapsReadsTheMessagesBetweenThem() throws Exception {
         Path home = directory.resolve("original");
         for (int gaps = 0; gaps < 2; gaps++) {
-            Path backup = directory.resolve("backup-" + gaps);
+
             try (ThreeBrokers brokers = new ThreeBrokers(home, AsyncStrategy::new);
                     Waystation tools = connect(brokers.nameServer.endpoint())) {
                 new GroupOperator(brokers).send(TOPIC, "m", 20);
                 if (gaps == 0) {
                     tools.puller("C").commit(QUEUE, 20);
                 }
-                brokers.awaitEqual();
-                brokers.broker(brokers.awaitSettled())
-                        .maintenance()
-                        .backup(backup, null, (_, _) -> {});
-            }
-            home = directory.resolve("restored-" + gaps);
-            for (NodeId node : ThreeBrokers.NODES) {
-                RestorePoint.endOf(Backup.in(backup).getFirst())
-                        .restoreTo(home.resolve(node.value()).resolve("g1"), false, 1_000_000);
+                home = restoreCopy(brokers, "restored-" + gaps, 1_000_000);
             }
         }
         try (ThreeBrokers brokers = new ThreeBrokers(home, AsyncStrategy::new);
@@ -213,6 +201,60 @@ class LostRetryTest {
             assertEquals(ResponseCode.SUCCESS, consumer.code(pull(gapEnd + 10, 20)));
             assertEquals(ResponseCode.SUCCESS, consumer.code(commit(gapEnd + 20)));
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {0, 1_000_000})
+    @Tag("full")
+    @Tag("accidents")
+    void theNextMasterStoresProgressOnRedeliveredMessages(long gap) throws Exception {
+        Path home = directory.resolve("original");
+        try (ThreeBrokers brokers = GroupOperator.startBrokers(home);
+                Waystation tools = connect(brokers.nameServer.endpoint())) {
+            new GroupOperator(brokers).send(TOPIC, "m", 40);
+            tools.puller("C").commit(QUEUE, 5);
+            home = restoreCopy(brokers, "first", gap);
+        }
+        try (ThreeBrokers brokers = GroupOperator.startBrokers(home);
+                Waystation tools = connect(brokers.nameServer.endpoint())) {
+            GroupOperator operator = new GroupOperator(brokers);
+            NodeId first = brokers.awaitSettled();
+            NodeId next = ThreeBrokers.NODES.get((ThreeBrokers.NODES.indexOf(first) + 1) % 3);
+            operator.send(TOPIC, "writable", 1);
+            try (RawClient consumer = new RawClient(brokers.broker(first).endpoint())) {
+                assertEquals(ResponseCode.SUCCESS, consumer.code(pull(5, 5)));
+            }
+            operator.handOver(next);
+            operator.send(TOPIC, "writable", 1);
+            try (RawClient consumer = new RawClient(brokers.broker(next).endpoint())) {
+                assertEquals(ResponseCode.SYSTEM_ERROR, consumer.code(commit(16)));
+                assertEquals(ResponseCode.SUCCESS, consumer.code(commit(15)));
+                assertEquals(15, tools.puller("C").committed(QUEUE).orElseThrow());
+                assertEquals(ResponseCode.SUCCESS, consumer.code(pull(15, 15)));
+                // A consumer that has read ahead on a slave repeats only what it has not committed.
+                assertEquals("20", consumer.call(pull(35, 20)).requiredText("nextBeginOffset"));
+            }
+            home = restoreCopy(brokers, "second", gap);
+        }
+        // The second restore may have lost the retries of the redelivered messages.
+        try (ThreeBrokers brokers = GroupOperator.startBrokers(home);
+                RawClient consumer =
+                        new RawClient(brokers.broker(brokers.awaitSettled()).endpoint())) {
+            assertEquals(ResponseCode.SYSTEM_ERROR, consumer.code(commit(25)));
+        }
+    }
+
+    /** Backs up the group, restores it for three new nodes, and returns their directory. */
+    private Path restoreCopy(ThreeBrokers brokers, String name, long gap) throws Exception {
+        Path backup = directory.resolve(name + "-backup");
+        brokers.awaitEqual();
+        brokers.broker(brokers.awaitSettled()).maintenance().backup(backup, null, (_, _) -> {});
+        Path home = directory.resolve(name);
+        for (NodeId node : ThreeBrokers.NODES) {
+            RestorePoint.endOf(Backup.in(backup).getFirst())
+                    .restoreTo(home.resolve(node.value()).resolve("g1"), false, gap);
+        }
+        return home;
     }
 
     private static Waystation connect(String nameServers) {

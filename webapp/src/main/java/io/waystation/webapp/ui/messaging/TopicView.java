@@ -1,6 +1,7 @@
 package io.waystation.webapp.ui.messaging;
 
 import com.vaadin.flow.component.Component;
+import com.vaadin.flow.component.button.Button;
 import com.vaadin.flow.component.html.Span;
 import com.vaadin.flow.router.Route;
 
@@ -8,6 +9,8 @@ import io.waystation.management.browse.MessageBrowser;
 import io.waystation.management.connect.Load;
 import io.waystation.management.connect.Topic;
 import io.waystation.management.messaging.ConsumerGroups;
+import io.waystation.management.messaging.HiddenMessages;
+import io.waystation.management.messaging.Topics;
 import io.waystation.management.metrics.Measure;
 import io.waystation.management.service.Operator;
 import io.waystation.webapp.ui.DataGrid;
@@ -21,6 +24,7 @@ import io.waystation.webapp.ui.Rows;
 import io.waystation.webapp.ui.chart.Charts;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /** One topic: its traffic, queues and consumer groups. */
 @Route(value = Links.TOPIC, layout = MainLayout.class)
@@ -28,13 +32,19 @@ public final class TopicView extends DetailView<TopicView.Data> {
     private static final long serialVersionUID = 1;
 
     record Data(
-            boolean isDrained,
+            Topic settings,
+            HiddenMessages hidden,
+            long unreadInDraining,
             Load load,
             List<MessageBrowser.QueueState> queues,
             List<ConsumerGroups.Subscriber> groups,
             Charts.Data charts) {}
 
     private final Span drained = new Span(getTranslation("topics.drainedNote"));
+    private final Span draining = new Span();
+    private final Span hidden = new Span();
+    private final Button removeQueues;
+    private final Button restoreReads;
     private final Figures figures = new Figures();
     private final Span messages = figures.figure("message-count", "topics.messages");
     private final Span rate = figures.figure("rate", "overview.in");
@@ -51,11 +61,24 @@ public final class TopicView extends DetailView<TopicView.Data> {
         addToBar(
                 charts.periodSelector(this),
                 button("browse", () -> Links.open(Links.messages(name()))));
+        action(
+                Topics.CHANGE_TOPIC,
+                "choose-groups",
+                () -> new TopicGroupsForm(this, name()).open());
+        removeQueues =
+                action(Topics.CHANGE_TOPIC, "remove-drained-queues", this::removeDrainedQueues);
+        restoreReads = action(Topics.CHANGE_TOPIC, "restore-reads", this::restoreReads);
+        draining.setId("draining");
+        hidden.setId("hidden-messages");
+        hidden.addClassName("problem");
         drained.setId("drained");
-        drained.setVisible(false);
+        Stream.of(drained, draining, hidden, removeQueues, restoreReads)
+                .forEach(each -> each.setVisible(false));
         add(
                 new PartialFiguresNotice(),
                 drained,
+                draining,
+                hidden,
                 figures,
                 charts,
                 Panel.row(
@@ -83,21 +106,66 @@ public final class TopicView extends DetailView<TopicView.Data> {
         return grid;
     }
 
+    private void removeDrainedQueues() {
+        confirm(
+                getTranslation("topics.confirmChange", name()),
+                getTranslation("topics.removesQueues"),
+                () -> {
+                    operator().topics().removeDrainedQueues(name());
+                    refresh();
+                });
+    }
+
+    private void restoreReads() {
+        Topic now = operator().topics().find(name()).orElseThrow(this::notFound);
+        int needed =
+                operator().topics().previewChange(name(), now.readQueues(), true).queuesNeeded();
+        operator().topics().change(now, now.withReadQueues(Math.max(needed, now.readQueues())));
+        refresh();
+    }
+
     @Override
     public Data fetch(Operator operator) {
         Topic settings = operator.topics().find(name()).orElseThrow(this::notFound);
         String topic = settings.name();
         return new Data(
-                settings.writeQueues() == 0,
+                settings,
+                operator.topics().previewChange(topic, settings.readQueues(), settings.readable()),
+                settings.hasDrainingQueues()
+                        ? operator.topics()
+                                .previewChange(topic, settings.writeQueues(), true)
+                                .unread()
+                        : 0,
                 operator.topics().loads(List.of(topic)).getOrDefault(topic, Load.UNKNOWN),
                 operator.messageBrowser().queues(topic),
                 operator.groups().subscribers(topic),
                 charts.load(operator));
     }
 
+    private void showNotices(Data data) {
+        Topic topic = data.settings;
+        boolean mayChange = operator().may(Topics.CHANGE_TOPIC);
+        drained.setVisible(topic.writeQueues() == 0);
+        draining.setVisible(topic.hasDrainingQueues());
+        draining.setText(
+                getTranslation(
+                        "topics.draining",
+                        topic.writeQueues(),
+                        topic.readQueues(),
+                        data.unreadInDraining));
+        removeQueues.setVisible(mayChange && topic.hasDrainingQueues());
+        removeQueues.setEnabled(data.unreadInDraining == 0);
+        hidden.setVisible(data.hidden.unread() > 0);
+        hidden.setText(
+                getTranslation(
+                        topic.readable() ? "topics.hidden" : "topics.unreadable",
+                        data.hidden.unread()));
+        restoreReads.setVisible(mayChange && hidden.isVisible() && topic.readable());
+    }
+
     @Override
     public void show(Data data) {
-        drained.setVisible(data.isDrained);
+        showNotices(data);
         messages.setText(Formats.number(data.load.messages()));
         rate.setText(Formats.rate(data.load.perSecond()));
         queueCount.setText(Formats.number(data.queues.size()));

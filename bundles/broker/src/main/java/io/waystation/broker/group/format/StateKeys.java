@@ -31,6 +31,12 @@ public final class StateKeys {
     public static final byte RESET = 'x';
 
     /**
+     * Prefix of {@link RedeliveryMark}s. Key: group, 0, int64 queue. Value: int64 offset, int64
+     * position.
+     */
+    public static final byte REDELIVERY = 'w';
+
+    /**
      * Prefix of queue locks. Key: group, 0, int64 queue. Value: the name of the client that holds
      * the lock.
      */

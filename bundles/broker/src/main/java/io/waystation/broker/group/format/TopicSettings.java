@@ -63,6 +63,11 @@ public record TopicSettings(
         return writeQueues == 0 ? readQueues : writeQueues;
     }
 
+    /** Returns the number of queues that producers or consumers see. */
+    public int queues() {
+        return Math.max(readQueues, writeQueues);
+    }
+
     public boolean isLocalFirst() {
         return (permissions & LOCAL_FIRST) != 0;
     }

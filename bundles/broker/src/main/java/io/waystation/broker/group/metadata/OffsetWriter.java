@@ -126,11 +126,12 @@ public final class OffsetWriter implements OffsetCommands {
     }
 
     /**
-     * Sets the offsets of a topic's consumer groups to the beginning of each newly added queue.
-     * Without an offset, a group would start at the end of the queue and miss the messages sent
-     * before it discovers the queue.
+     * Sets the offsets of a topic's consumer groups to the beginning of each added or removed read
+     * queue in which they have none. A group would otherwise start at the end of an added queue,
+     * and miss the messages sent before it discovers the queue. In a removed queue, the offset
+     * records that the group has a backlog there.
      */
-    void startInAddedQueues(TopicSettings topic, int readQueues) {
+    void startInChangedQueues(TopicSettings topic, int readQueues) {
         flushAsyncOffsets();
         Set<String> groups = overlay.consumerGroups(topic);
         groups.addAll(batched.groups());
@@ -138,8 +139,9 @@ public final class OffsetWriter implements OffsetCommands {
                 group ->
                         IntStream.range(0, TopicSettings.QUEUES_MAX)
                                 .noneMatch(id -> hasOffset(group, topic.queue(id))));
+        int end = Math.max(topic.readQueues(), readQueues);
         for (String group : groups) {
-            for (int id = topic.readQueues(); id < readQueues; id++) {
+            for (int id = Math.min(topic.readQueues(), readQueues); id < end; id++) {
                 long queue = topic.queue(id);
                 if (!hasOffset(group, queue)) {
                     putIfChanged(group, queue, overlay.minOffset(queue));

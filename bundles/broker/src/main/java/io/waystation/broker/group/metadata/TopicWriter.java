@@ -101,8 +101,8 @@ public final class TopicWriter implements TopicCommands {
             pipeline.completeAfterCommit(reply.with(existing));
             return;
         }
-        if (existing != null && settings.readQueues() > existing.readQueues()) {
-            offsets.startInAddedQueues(existing, settings.readQueues());
+        if (existing != null && settings.readQueues() != existing.readQueues()) {
+            offsets.startInChangedQueues(existing, settings.readQueues());
         }
         write(pipeline.open(length(settings.name())), settings, false);
         pipeline.complete(reply.with(settings));

@@ -245,7 +245,7 @@ public final class SendWriter implements GroupFeature {
         }
         // Accept any readable queue too, because producers keep using their cached route for a
         // while after the number of write queues is reduced.
-        int queues = Math.max(settings.writeQueues(), settings.readQueues());
+        int queues = settings.queues();
         if (command.queueId() >= queues) {
             return new Refusal(
                     Reason.QUEUE_OUT_OF_RANGE,

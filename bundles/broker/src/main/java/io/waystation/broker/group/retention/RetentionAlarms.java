@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -29,6 +30,7 @@ public final class RetentionAlarms {
     private static final Logger LOG = LoggerFactory.getLogger(RetentionAlarms.class);
     private static final String DISK_PRESSURE = "DISK_PRESSURE";
     private static final String UNREAD_EXPIRING = "UNREAD_EXPIRING";
+    private static final String UNREAD_HIDDEN = "UNREAD_HIDDEN";
     private static final String UNREAD_DELETED = "UNREAD_DELETED";
     private static final String RETENTION_PAUSED = "RETENTION_PAUSED";
     private static final String RETENTION_HELD = "RETENTION_HELD";
@@ -90,6 +92,17 @@ public final class RetentionAlarms {
                                         "Unread messages are close to the retention limit: "
                                                 + backlogs
                                                 + ". Consume them or raise the limit."));
+    }
+
+    /** Reports, for each topic, the unread messages that its settings hide from consumers. */
+    void hidden(Unread unread) {
+        UnaryOperator<String> message =
+                backlogs ->
+                        "Consumers cannot reach unread messages: "
+                                + backlogs
+                                + ". Restore the topic's read queues or its read permission.";
+        alarms.ofMaster()
+                .replace(UNREAD_HIDDEN, bySubject(UNREAD_HIDDEN, unread, Backlog::topic, message));
     }
 
     /** Logs a warning and raises alarms if a committed log trim has deleted unread messages. */
@@ -154,12 +167,20 @@ public final class RetentionAlarms {
 
     private List<ReplicaAlarm> bySubject(
             String kind, Unread unread, UnaryOperator<String> message) {
+        return bySubject(kind, unread, this::subject, message);
+    }
+
+    private static List<ReplicaAlarm> bySubject(
+            String kind,
+            Unread unread,
+            Function<Backlog, String> subjectOf,
+            UnaryOperator<String> message) {
         List<ReplicaAlarm> raised = new ArrayList<>();
         Map<String, List<Backlog>> subjects =
                 unread.backlogs().stream()
                         .collect(
                                 Collectors.groupingBy(
-                                        this::subject, LinkedHashMap::new, Collectors.toList()));
+                                        subjectOf, LinkedHashMap::new, Collectors.toList()));
         subjects.forEach(
                 (subject, backlogs) -> {
                     long messages = backlogs.stream().mapToLong(Backlog::messages).sum();

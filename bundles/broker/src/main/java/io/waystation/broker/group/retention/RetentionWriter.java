@@ -262,6 +262,7 @@ public final class RetentionWriter implements GroupFeature {
         } else {
             alarms.notPaused();
         }
+        alarms.hidden(unread.hidden());
         long needed = limits.diskWarning();
         boolean isPressure = needed > store.status().trimmedPosition();
         alarms.diskPressure(

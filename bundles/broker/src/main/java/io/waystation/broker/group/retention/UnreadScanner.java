@@ -3,6 +3,7 @@ package io.waystation.broker.group.retention;
 import io.waystation.broker.group.format.Names;
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.state.GroupState;
+import io.waystation.broker.group.state.StoredQueues;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.store.GroupStore;
 import io.waystation.spi.store.QueueIndex;
@@ -11,13 +12,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
+import java.util.stream.IntStream;
 
 /**
  * Finds unread messages from the applied consumer offsets and the queue indexes, without reading
@@ -34,6 +39,7 @@ final class UnreadScanner {
 
     private final GroupState state;
     private final GroupStore store;
+    private final StoredQueues queues;
     private final Predicate<String> isTrackedByHold;
 
     /** A queue with the offsets of the consumer groups that have not reached its end. */
@@ -53,14 +59,16 @@ final class UnreadScanner {
     UnreadScanner(GroupState state, GroupStore store, Predicate<String> isTrackedByHold) {
         this.state = state;
         this.store = store;
+        this.queues = new StoredQueues(state, store);
         this.isTrackedByHold = isTrackedByHold;
     }
 
     /** Returns whether any queue has a message, read or not. */
     boolean hasMessages() {
-        List<LaggingQueue> written = new ArrayList<>();
-        state.topics().forEach(topic -> addLagging(topic, Set.of(NO_GROUP), written));
-        return written.stream().anyMatch(queue -> queue.firstUnread() < queue.index.nextOffset());
+        return state.topics().stream()
+                .flatMap(topic -> IntStream.of(queues.ids(topic)).mapToObj(topic::queue))
+                .map(store::queue)
+                .anyMatch(index -> index.minOffset() < index.nextOffset());
     }
 
     /**
@@ -85,10 +93,32 @@ final class UnreadScanner {
         if (position <= store.status().trimmedPosition()) {
             return Unread.NONE;
         }
+        return count(laggingQueues(), index -> index.offsetFrom(position));
+    }
+
+    /**
+     * Returns the unread messages beyond the read queues, and in topics without read permission.
+     */
+    Unread hidden() {
+        Map<TopicSettings, int[]> hidden = new LinkedHashMap<>();
+        for (TopicSettings topic : state.topics()) {
+            int readable = topic.isReadable() ? topic.readQueues() : 0;
+            if (readable < store.queueIdLimit(topic.number())) {
+                hidden.put(
+                        topic,
+                        IntStream.of(queues.ids(topic)).filter(id -> id >= readable).toArray());
+            }
+        }
+        return hidden.isEmpty()
+                ? Unread.NONE
+                : count(laggingQueues(hidden.keySet(), hidden::get), QueueIndex::nextOffset);
+    }
+
+    private static Unread count(List<LaggingQueue> lagging, ToLongFunction<QueueIndex> endOffset) {
         long total = 0;
         Map<Subscription, Long> counts = new HashMap<>();
-        for (LaggingQueue queue : laggingQueues()) {
-            total += count(queue, position, counts);
+        for (LaggingQueue queue : lagging) {
+            total += count(queue, endOffset, counts);
         }
         List<Unread.Backlog> backlogs = new ArrayList<>();
         counts.forEach(
@@ -96,9 +126,12 @@ final class UnreadScanner {
         return new Unread(total, backlogs);
     }
 
-    private static long count(LaggingQueue queue, long position, Map<Subscription, Long> counts) {
+    private static long count(
+            LaggingQueue queue,
+            ToLongFunction<QueueIndex> endOffset,
+            Map<Subscription, Long> counts) {
         try {
-            long end = queue.index.offsetFrom(position);
+            long end = endOffset.applyAsLong(queue.index);
             queue.offsets.forEach(
                     (group, offset) -> {
                         long messages = queue.messagesBetween(offset, end);
@@ -125,24 +158,34 @@ final class UnreadScanner {
     }
 
     private List<LaggingQueue> laggingQueues() {
+        return laggingQueues(state.topics(), queues::ids);
+    }
+
+    private List<LaggingQueue> laggingQueues(
+            Collection<TopicSettings> topics, Function<TopicSettings, int[]> ids) {
         Map<Integer, Set<String>> readers = state.consumerGroupsByTopic();
         List<LaggingQueue> lagging = new ArrayList<>();
-        for (TopicSettings topic : state.topics()) {
+        for (TopicSettings topic : topics) {
             // The trace topic needs no consumer group, because its records are only queried by key.
             boolean needsNoGroup =
                     topic.name().equals(Names.TRACE_TOPIC) || isTrackedByHold.test(topic.name());
             Set<String> fallback = needsNoGroup ? Set.of() : Set.of(NO_GROUP);
-            addLagging(topic, readers.getOrDefault(topic.number(), fallback), lagging);
+            addLagging(
+                    topic,
+                    ids.apply(topic),
+                    readers.getOrDefault(topic.number(), fallback),
+                    lagging);
         }
         return lagging;
     }
 
-    private void addLagging(TopicSettings topic, Set<String> groups, List<LaggingQueue> lagging) {
-        for (int id = 0; id < Math.max(topic.readQueues(), topic.writeQueues()); id++) {
+    private void addLagging(
+            TopicSettings topic, int[] ids, Set<String> groups, List<LaggingQueue> lagging) {
+        for (int id : ids) {
             QueueIndex index = store.queue(topic.queue(id));
             Map<String, Long> offsets = new HashMap<>();
             for (String group : groups) {
-                long offset = Objects.requireNonNullElse(state.offset(group, topic.queue(id)), 0L);
+                long offset = queues.unreadFrom(group, topic, id);
                 if (offset < index.nextOffset()) {
                     offsets.put(group, offset);
                 }

@@ -4,6 +4,7 @@ import io.waystation.broker.group.format.ConsumerGroupSettings;
 import io.waystation.broker.group.format.EntryCodec;
 import io.waystation.broker.group.format.JmsEntries;
 import io.waystation.broker.group.format.QueueKey;
+import io.waystation.broker.group.format.RedeliveryMark;
 import io.waystation.broker.group.format.ResetEntries;
 import io.waystation.broker.group.format.RetentionCheckpoint;
 import io.waystation.broker.group.format.StateKeys;
@@ -49,6 +50,7 @@ public final class GroupState {
                     EntryKind.SITE,
                     EntryKind.SITE_SYNC,
                     EntryKind.RETENTION,
+                    EntryKind.REDELIVERY,
                     EntryKind.DATA_SETTINGS,
                     EntryKind.OFFSET_RESET);
 
@@ -262,6 +264,7 @@ public final class GroupState {
             case EntryKind.CONSUMER_GROUP -> applyGroup(entry.body(), changes);
             case EntryKind.CONSUMER_OFFSETS -> applyOffsets(entry.body(), changes);
             case EntryKind.OFFSET_RESET -> ResetEntries.apply(entry.body(), changes);
+            case EntryKind.REDELIVERY -> RedeliveryMark.apply(entry.body(), changes);
             case EntryKind.QUEUE_LOCK -> applyLock(entry.body(), changes);
             case EntryKind.POP_DELIVERY,
                     EntryKind.POP_SETTLED,

@@ -112,6 +112,10 @@ public final class GroupView {
         return store.queue(queue);
     }
 
+    public StoredQueues queues() {
+        return new StoredQueues(state, store);
+    }
+
     public MessageFinder finder() {
         return store.finder();
     }

@@ -18,7 +18,7 @@ public final class WritableTopic {
     public WritableTopic(TopicSettings settings) {
         this.settings = settings;
         this.nameBytes = settings.name().getBytes(StandardCharsets.UTF_8);
-        this.queues = new QueueCursor[Math.max(settings.writeQueues(), settings.readQueues())];
+        this.queues = new QueueCursor[settings.queues()];
     }
 
     public TopicSettings settings() {

@@ -195,9 +195,7 @@ final class Bridge {
         TopicSettings topic = view.topic(topicName());
         return topic == null
                 ? List.of()
-                : IntStream.range(0, Math.max(topic.readQueues(), topic.writeQueues()))
-                        .mapToObj(topic::queue)
-                        .toList();
+                : IntStream.of(view.queues().ids(topic)).mapToObj(topic::queue).toList();
     }
 
     private void saveOffset(long queue, long offset) {

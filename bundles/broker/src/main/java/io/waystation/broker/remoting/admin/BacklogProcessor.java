@@ -106,9 +106,9 @@ public final class BacklogProcessor {
     private Map<MessageQueue, ConsumeOffset> offsets(String group, TopicSettings topic) {
         boolean isBroadcasting = isBroadcasting(group);
         Map<MessageQueue, ConsumeOffset> offsets = new LinkedHashMap<>();
-        for (int id = 0; id < topic.readQueues(); id++) {
+        for (int id : context.view().queues().ids(topic)) {
             QueueIndex queue = context.view().queue(topic, id);
-            long offset = Math.max(0, context.view().offset(group, topic.queue(id)));
+            long offset = context.view().queues().unreadFrom(group, topic, id);
             offsets.put(
                     new MessageQueue(topic.name(), context.group(), id),
                     new ConsumeOffset(
@@ -135,7 +135,7 @@ public final class BacklogProcessor {
                 request,
                 () -> {
                     List<ConsumeTimeSpan> spans = new ArrayList<>();
-                    for (int id = 0; id < topic.readQueues(); id++) {
+                    for (int id : context.view().queues().ids(topic)) {
                         spans.add(timeSpan(group, topic, id));
                     }
                     channel.respond(
@@ -147,7 +147,9 @@ public final class BacklogProcessor {
     private ConsumeTimeSpan timeSpan(String group, TopicSettings topic, int queueId) {
         QueueIndex queue = context.view().queue(topic, queueId);
         long offset =
-                Math.max(queue.minOffset(), context.view().offset(group, topic.queue(queueId)));
+                Math.max(
+                        queue.minOffset(),
+                        context.view().queues().unreadFrom(group, topic, queueId));
         long firstMs = storeTime(queue, queue.minOffset());
         boolean isBehind = offset < queue.nextOffset();
         return new ConsumeTimeSpan(
@@ -167,7 +169,7 @@ public final class BacklogProcessor {
         }
         for (long queue : context.view().offsets(group).keySet()) {
             TopicSettings topic = context.view().topicOf(queue);
-            if (topic != null && queue < topic.queue(topic.readQueues())) {
+            if (topic != null && context.view().queues().contains(topic, (int) queue)) {
                 topics.add(topic.name());
             }
         }

@@ -85,7 +85,7 @@ public final class DeadLetterProcessor {
     private String count(TopicSettings topic, String reader) {
         long total = 0;
         long pending = 0;
-        for (int id = 0; id < topic.readQueues(); id++) {
+        for (int id : context.view().queues().ids(topic)) {
             QueueIndex queue = context.view().queue(topic, id);
             long first = queue.minOffset();
             long end = queue.nextOffset();

@@ -33,7 +33,7 @@ final class MessageTotal {
         long messages = 0;
         long queues = 0;
         for (TopicSettings topic : context.view().topics()) {
-            for (int id = 0; id < Math.max(topic.readQueues(), topic.writeQueues()); id++) {
+            for (int id : context.view().queues().ids(topic)) {
                 messages += BacklogProcessor.messagesFrom(context.view().queue(topic, id), 0);
                 queues++;
             }

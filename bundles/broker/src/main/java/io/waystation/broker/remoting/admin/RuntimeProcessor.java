@@ -167,6 +167,7 @@ public final class RuntimeProcessor {
         table.put("waystation.heapRatio", Double.toString(heapRatio()));
         table.put("waystation.zone", options.zone());
         table.put("waystation.strategy", context.replica().strategy(options.strategy()));
+        table.put("waystation.weakness", context.durability().weakness());
         table.put(
                 "waystation.minInSync", Integer.toString(options.replicas().options().minInSync()));
         table.put("waystation.node", context.setup().node().value());

@@ -14,6 +14,7 @@ import io.waystation.broker.remoting.Refusals;
 import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.ResponseCode;
+import io.waystation.wire.WaystationRequestCode;
 import io.waystation.wire.WireException;
 import io.waystation.wire.body.DataVersion;
 import io.waystation.wire.body.NameList;
@@ -52,6 +53,15 @@ public final class SettingsProcessor {
 
     public void putTopic(RemotingChannel channel, RemotingCommand request) {
         CreateTopicRequestHeader header = CreateTopicRequestHeader.decode(request);
+        if (request.has(WaystationRequestCode.UNLESS_WEAKER_FIELD)
+                && context.replica().isMaster()
+                && context.view().topic(header.topic()) == null
+                && context.durability().isWeaker()) {
+            channel.respond(
+                    request.response(ResponseCode.SUCCESS)
+                            .add(WaystationRequestCode.SKIPPED_FIELD, true));
+            return;
+        }
         int attributes =
                 TopicAttributes.bits(
                         context.view().topic(header.topic()),

@@ -54,7 +54,7 @@ public final class StatisticsProcessor {
                 request,
                 () -> {
                     Map<MessageQueue, TopicOffset> offsets = new LinkedHashMap<>();
-                    for (int id = 0; id < queues(topic); id++) {
+                    for (int id : context.view().queues().ids(topic)) {
                         QueueIndex queue = context.view().queue(topic, id);
                         long min = queue.minOffset();
                         long max = queue.nextOffset();
@@ -130,8 +130,9 @@ public final class StatisticsProcessor {
     public void consumersOfTopic(RemotingChannel channel, RemotingCommand request) {
         TopicSettings topic = context.topic(TopicRequestHeader.decode(request).topic());
         Set<String> groups = new TreeSet<>(sessions.subscribers(topic.name()));
+        int[] ids = context.view().queues().ids(topic);
         for (String group : context.view().groupsWithOffsets()) {
-            for (int id = 0; id < topic.readQueues(); id++) {
+            for (int id : ids) {
                 if (context.view().offset(group, topic.queue(id)) >= 0) {
                     groups.add(group);
                     break;
@@ -166,10 +167,6 @@ public final class StatisticsProcessor {
 
     private MessageQueue name(TopicSettings topic, int queueId) {
         return new MessageQueue(topic.name(), context.group(), queueId);
-    }
-
-    private static int queues(TopicSettings topic) {
-        return Math.max(topic.readQueues(), topic.writeQueues());
     }
 
     private static List<ClientConnection> connections(Collection<Member> members) {

@@ -99,8 +99,7 @@ public final class OffsetProcessor {
     private boolean hasOffset(ConsumerOffsetQueryHeader header) {
         TopicSettings topic = context.view().topic(header.topic());
         return topic != null
-                && header.queueId() >= 0
-                && header.queueId() < Math.max(topic.readQueues(), topic.writeQueues())
+                && context.view().queues().contains(topic, header.queueId())
                 && context.view().offset(header.consumerGroup(), topic.queue(header.queueId()))
                         >= 0;
     }

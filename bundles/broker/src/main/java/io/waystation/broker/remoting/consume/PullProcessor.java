@@ -96,6 +96,7 @@ public final class PullProcessor {
                         header.consumerGroup(),
                         topic.queue(header.queueId()),
                         header.queueOffset(),
+                        header.commitsOffset() ? header.commitOffset() : -1,
                         header.commitsOffset() || ClientCompatibility.isOwnConsumer(request));
         trackPrefetched(channel, header, topic.queue(header.queueId()), filter);
         if (header.commitsOffset() && header.commitOffset() >= 0) {

@@ -1,5 +1,7 @@
 package io.waystation.broker.remoting.session;
 
+import io.waystation.broker.group.format.RedeliveryMark;
+import io.waystation.broker.group.metadata.RedeliveryLog;
 import io.waystation.broker.group.state.GroupView;
 import io.waystation.broker.limits.ClientCompatibility;
 import io.waystation.spi.env.NodeClock;
@@ -23,19 +25,23 @@ import java.util.concurrent.atomic.AtomicLong;
  * <p>A consumer that fails to process a message sends it back for a retry and advances its offset.
  * If a site failover, an unclean election or a restore loses the retry, that offset would skip the
  * message forever. Each of these events leaves a gap in the queue's offsets. While a consumer
- * group's stored offset is before a gap, the master accepts commits only up to the offset that it
- * has itself delivered. A consumer that pulls beyond that offset is redirected to the stored
- * offset. Nothing is persisted, because the next master derives the same state from the stored
- * offset and the gap.
+ * group's stored offset is before a gap, the master accepts commits only up to the offset that has
+ * been delivered since the loss. A consumer that pulls beyond that offset is redirected to its
+ * committed offset. The other replicas learn of the master's deliveries from the {@link
+ * RedeliveryLog}.
  *
- * <p>Slaves also redirect, since a pull from a slave would otherwise skip the gap. Thread-safe. The
- * first use of a queue with a gap can read the disk.
+ * <p>Slaves also redirect, since a pull from a slave would otherwise skip the gap. Thread-safe. A
+ * queue with a gap can cause disk reads.
  */
 public final class RedeliveryGuard {
     private static final Logger LOG = LoggerFactory.getLogger(RedeliveryGuard.class);
     private static final int QUEUES_MAX = 100_000;
 
+    /** The progress of a consumer group that needs no redelivery. */
+    private static final long RELEASED = Long.MAX_VALUE;
+
     private final GroupView view;
+    private final RedeliveryLog log;
     private final Sessions sessions;
     private final NodeClock clock;
     private final Map<Key, Backlog> backlogs = new ConcurrentHashMap<>();
@@ -50,16 +56,16 @@ public final class RedeliveryGuard {
      * A consumer group's progress in redelivering the messages that precede the last offset gap of
      * a queue.
      *
-     * @param delivered the offset up to which this master has delivered those messages contiguously
+     * @param lossPosition the log position at which the log continued after the loss
+     * @param seenPosition the applied log position when this was the last loss
+     * @param delivered the offset up to which this replica has delivered those messages
+     *     contiguously
      */
-    private record Backlog(Hole gap, AtomicLong delivered) {
-        void release() {
-            delivered.set(Long.MAX_VALUE);
-        }
-    }
+    private record Backlog(Hole gap, long lossPosition, long seenPosition, AtomicLong delivered) {}
 
-    RedeliveryGuard(GroupView view, Sessions sessions, NodeClock clock) {
+    RedeliveryGuard(GroupView view, RedeliveryLog log, Sessions sessions, NodeClock clock) {
         this.view = view;
+        this.log = log;
         this.sessions = sessions;
         this.clock = clock;
     }
@@ -110,7 +116,7 @@ public final class RedeliveryGuard {
                 ClientCompatibility.isOwnClient(request)
                         && !ClientCompatibility.isOwnConsumer(request);
         if (isPuller) {
-            backlog.release();
+            advance(backlog, group, queue, RELEASED);
         }
         return isPuller;
     }
@@ -119,10 +125,16 @@ public final class RedeliveryGuard {
      * Redirects the consumer to its group's committed offset if its pull would skip messages that
      * must be delivered again.
      *
+     * @param commit the offset that the pull commits, or -1
      * @param isFromPush whether the request identifies its sender as a push consumer
      */
     public void pulls(
-            RemotingChannel channel, String group, long queue, long from, boolean isFromPush) {
+            RemotingChannel channel,
+            String group,
+            long queue,
+            long from,
+            long commit,
+            boolean isFromPush) {
         Backlog backlog = backlog(group, queue);
         if (backlog == null || !isBeyond(backlog, group, queue, from)) {
             return;
@@ -131,12 +143,16 @@ public final class RedeliveryGuard {
         boolean isMember = session != null && sessions.member(channel, group) != null;
         boolean isPush = isFromPush || (isMember && session != null && session.isPush());
         if (session != null && session.isBroadcasting()) {
-            backlog.release();
+            advance(backlog, group, queue, RELEASED);
         } else if (isPush || (isMember && view.offset(group, queue) >= 0)) {
-            redirect(group, queue, start(group, queue));
+            long accepted =
+                    isBeyond(backlog, group, queue, commit) || commit > backlog.gap.start()
+                            ? -1
+                            : commit;
+            redirect(group, queue, Math.max(accepted, start(group, queue)));
         } else if (session == null || isMember) {
             // The application manages its own offsets, so do not redirect it.
-            backlog.release();
+            advance(backlog, group, queue, RELEASED);
         }
     }
 
@@ -149,7 +165,7 @@ public final class RedeliveryGuard {
         long position = position(backlog, group, queue);
         // A pull that starts at the end of an earlier gap still counts as contiguous.
         if (from <= position || from <= skipGap(queue, position)) {
-            backlog.delivered.accumulateAndGet(next, Math::max);
+            advance(backlog, group, queue, next);
         }
     }
 
@@ -160,7 +176,17 @@ public final class RedeliveryGuard {
     public void queried(RemotingChannel channel, String group, long queue) {
         Backlog backlog = view.offset(group, queue) < 0 ? backlog(group, queue) : null;
         if (backlog != null && sessions.member(channel, group) != null) {
-            backlog.release();
+            advance(backlog, group, queue, RELEASED);
+        }
+    }
+
+    private void advance(Backlog backlog, String group, long queue, long offset) {
+        boolean isProgress =
+                position(backlog, group, queue) < Math.min(offset, backlog.gap.start());
+        backlog.delivered.accumulateAndGet(offset, Math::max);
+        // Any client can invent a group name, which must not add to the stored state.
+        if (isProgress && (view.group(group) != null || view.offset(group, queue) >= 0)) {
+            log.record(group, queue, new RedeliveryMark(offset, backlog.seenPosition));
         }
     }
 
@@ -193,9 +219,13 @@ public final class RedeliveryGuard {
 
     private long position(Backlog backlog, String group, long queue) {
         long delivered = backlog.delivered.get();
-        return delivered >= backlog.gap.start()
-                ? delivered
-                : Math.max(delivered, start(group, queue));
+        if (delivered >= backlog.gap.start()) {
+            return delivered;
+        }
+        long known = Math.max(delivered, start(group, queue));
+        return known >= backlog.gap.start()
+                ? known
+                : Math.max(known, log.deliveredSince(group, queue, backlog.lossPosition));
     }
 
     private long start(String group, long queue) {
@@ -218,15 +248,19 @@ public final class RedeliveryGuard {
                 gap = index.holeFrom(gap.end())) {
             last = gap;
         }
+        // The offsets after a gap start at the position at which the log continued.
+        long lossPosition = Math.max(restoredPosition, last == null ? 0 : last.end());
         if (last == null && restoredPosition >= 0) {
             last = new Hole(index.offsetFrom(restoredPosition), Long.MAX_VALUE);
         }
-        return last == null ? null : track(new Key(group, queue), last);
+        return last == null ? null : track(new Key(group, queue), last, lossPosition);
     }
 
-    private @Nullable Backlog track(Key key, Hole gap) {
+    private @Nullable Backlog track(Key key, Hole gap, long lossPosition) {
         if (backlogs.size() < QUEUES_MAX) {
-            return backlogs.computeIfAbsent(key, _ -> new Backlog(gap, new AtomicLong()));
+            long seenPosition = view.storeStatus().appliedPosition();
+            return backlogs.computeIfAbsent(
+                    key, _ -> new Backlog(gap, lossPosition, seenPosition, new AtomicLong()));
         }
         if (!hasOverflowed.getAndSet(true)) {
             LOG.warn(

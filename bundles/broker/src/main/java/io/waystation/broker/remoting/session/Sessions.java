@@ -5,6 +5,7 @@ import io.waystation.broker.group.command.Refusal;
 import io.waystation.broker.group.format.ConsumerGroupSettings;
 import io.waystation.broker.group.format.Names;
 import io.waystation.broker.group.lifecycle.ReplicaView;
+import io.waystation.broker.group.metadata.RedeliveryLog;
 import io.waystation.broker.group.metadata.TopicCommands;
 import io.waystation.broker.group.state.GroupView;
 import io.waystation.broker.limits.ClientCompatibility;
@@ -80,6 +81,7 @@ public final class Sessions {
             GroupView view,
             ReplicaView replica,
             TopicCommands topicCommands,
+            RedeliveryLog redeliveries,
             NodeClock clock,
             ZoneRule zones) {
         this.view = view;
@@ -88,7 +90,7 @@ public final class Sessions {
         this.zones = zones;
         situation = zones.now();
         addedQueues = new AddedQueues(view, replica, this, clock);
-        redelivery = new RedeliveryGuard(view, this, clock);
+        redelivery = new RedeliveryGuard(view, redeliveries, this, clock);
     }
 
     /** Processes a heartbeat. Called on the connection's I/O thread. */

@@ -7,6 +7,7 @@ import io.waystation.broker.group.GroupFixture;
 import io.waystation.broker.group.command.Refusal;
 import io.waystation.broker.group.command.Reply;
 import io.waystation.broker.group.config.GroupSetup;
+import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.health.DiskUsage;
 import io.waystation.broker.group.pop.PopFixture;
 import io.waystation.broker.group.pop.PopProbe;
@@ -15,6 +16,7 @@ import io.waystation.spi.alarm.ReplicaAlarm;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.ArrayList;
@@ -60,6 +62,49 @@ final class DiskPressureTest extends PopFixture {
         group.engine.topics().deleteTopic(topic, group.completion(""));
         fillTo(86);
         assertTrue(remaining("T") < 200);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 1, 6", "1, 4, 6", "4, 4, 2"})
+    void keepsAndReportsMessagesThatConsumersCannotRead(int read, int write, int permissions) {
+        start(0, DEFAULT);
+        group.send("T", 3, "hidden");
+        send("T", 200);
+        consume("g", "T", 200);
+        group.engine
+                .topics()
+                .putTopic(
+                        new TopicSettings("T", 0, read, write, permissions, 0, false),
+                        group.topicReply());
+        fillTo(86);
+        assertEquals(List.of("hidden"), group.bodies("T", 3));
+        assertEquals(List.of("T"), subjects("UNREAD_HIDDEN"));
+
+        group.engine
+                .topics()
+                .putTopic(new TopicSettings("T", 0, 4, 4, 6, 0, false), group.topicReply());
+        fillTo(50);
+        assertEquals(List.of(), subjects("UNREAD_HIDDEN"));
+    }
+
+    @Test
+    void keepsARemovedQueueForAGroupThatNeverCommittedInIt() {
+        start(0, DEFAULT);
+        group.send("T", 3, "hidden");
+        send("T", 200);
+        consume("slow", "T", 200);
+        group.engine
+                .offsets()
+                .updateOffsets(
+                        "fast",
+                        new long[] {queue(), queue() + 3},
+                        new long[] {200, 1},
+                        group.completion(""));
+        group.engine
+                .topics()
+                .putTopic(new TopicSettings("T", 0, 1, 1, 6, 0, false), group.topicReply());
+        fillTo(86);
+        assertEquals(List.of("slow"), subjects("DISK_PRESSURE"));
     }
 
     @Test

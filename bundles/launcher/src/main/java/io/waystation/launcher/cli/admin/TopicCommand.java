@@ -43,6 +43,8 @@ import java.util.Set;
             TopicCommand.Delete.class
         })
 public final class TopicCommand extends CommandGroup {
+    private static final String DEFAULT_GROUPS =
+            "Default: all except weaker ones that lack the topic.";
 
     /** Reports a drained topic on standard error, so that the columns stay as scripts know them. */
     private static void warnOfDraining(ClusterCommand command, String topic) {
@@ -126,7 +128,7 @@ public final class TopicCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "create", description = "Creates or updates a topic on every broker group.")
+    @Command(name = "create", description = "Creates or updates a topic on the broker groups.")
     static final class Create extends ClusterCommand {
         private static final int QUEUES = 8;
 
@@ -147,6 +149,13 @@ public final class TopicCommand extends CommandGroup {
                                 + " --queues, nothing else of an existing topic changes.")
         private @Nullable Integer writeQueues;
 
+        @Option(
+                names = "--groups",
+                paramLabel = "GROUP",
+                split = ",",
+                description = "Broker groups, separated by commas. " + DEFAULT_GROUPS)
+        private Set<String> groups = new LinkedHashSet<>();
+
         @Override
         public void run(Waystation client) {
             if (queues != null && queues < 1) {
@@ -162,14 +171,20 @@ public final class TopicCommand extends CommandGroup {
                             ? Objects.requireNonNullElse(queues, QUEUES)
                             : existing.readQueueNums();
             int write = Objects.requireNonNullElse(writeQueues, read);
-            if (existing == null) {
-                int perm = QueueData.PERM_READ | QueueData.PERM_WRITE;
-                client.admin().putTopic(new TopicConfig(topic, read, write, perm, false));
+            TopicConfig desired =
+                    existing == null
+                            ? new TopicConfig(
+                                    topic,
+                                    read,
+                                    write,
+                                    QueueData.PERM_READ | QueueData.PERM_WRITE,
+                                    false)
+                            : new TopicConfig(
+                                    topic, read, write, existing.perm(), existing.order());
+            if (existing != null && groups.isEmpty()) {
+                client.admin().changeTopic(desired);
             } else {
-                client.admin()
-                        .changeTopic(
-                                new TopicConfig(
-                                        topic, read, write, existing.perm(), existing.order()));
+                client.admin().putTopic(desired, groups);
             }
             print(new Table("topic", "queues").row(topic, read));
             if (write == 0 && !json()) {
@@ -224,7 +239,7 @@ public final class TopicCommand extends CommandGroup {
                 names = "--groups",
                 paramLabel = "GROUP",
                 split = ",",
-                description = "Broker groups, separated by commas. Default: all.")
+                description = "Broker groups, separated by commas. " + DEFAULT_GROUPS)
         private String[] groups = {};
 
         @Option(names = "--dry-run", description = "Shows the effect without changing anything.")

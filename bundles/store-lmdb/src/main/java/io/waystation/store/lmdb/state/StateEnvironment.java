@@ -3,6 +3,7 @@ package io.waystation.store.lmdb.state;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.file.DurableFiles;
+import io.waystation.spi.log.MessageEntry;
 import io.waystation.spi.store.StoreScrub;
 import io.waystation.store.lmdb.env.CheckedValue;
 import io.waystation.store.lmdb.env.Directories;
@@ -165,6 +166,21 @@ public final class StateEnvironment {
         try (ReadView view = read()) {
             ByteBuffer key = StateKeys.queue(view.newKey(), queue);
             return view.exact(key) ? verifiedValue(view).getLong(CheckedValue.HEADER_LENGTH) : 0;
+        }
+    }
+
+    /** Returns one more than the highest id of a topic's queues as of the last flush, or 0. */
+    public int queueIdLimit(int topicNumber) {
+        try (ReadView view = read()) {
+            ByteBuffer last =
+                    StateKeys.queue(
+                            view.newKey(), MessageEntry.queue(topicNumber, Integer.MAX_VALUE));
+            int idAt = StateKeys.TAG_LENGTH + Integer.BYTES;
+            if (!view.floor(last, idAt)) {
+                return 0;
+            }
+            verifiedValue(view);
+            return view.key().getInt(idAt) + 1;
         }
     }
 

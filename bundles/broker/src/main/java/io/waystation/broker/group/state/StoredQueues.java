@@ -1,0 +1,61 @@
+package io.waystation.broker.group.state;
+
+import io.waystation.broker.group.format.QueueKey;
+import io.waystation.broker.group.format.TopicSettings;
+import io.waystation.spi.store.GroupStore;
+import io.waystation.spi.store.QueueIndex;
+
+import java.util.stream.IntStream;
+
+/**
+ * The queues of each topic, including <em>removed</em> queues: those that a reduction of the queue
+ * count has left behind with messages. Whatever counts or protects messages must include them
+ * (decision 0073). Thread-safe; may read from disk.
+ */
+public final class StoredQueues {
+    private final GroupState state;
+    private final GroupStore store;
+
+    public StoredQueues(GroupState state, GroupStore store) {
+        this.state = state;
+        this.store = store;
+    }
+
+    /** Returns the ids of a topic's current and removed queues, in ascending order. */
+    public int[] ids(TopicSettings topic) {
+        return IntStream.range(0, Math.max(topic.queues(), store.queueIdLimit(topic.number())))
+                .filter(id -> contains(topic, id))
+                .toArray();
+    }
+
+    /** Returns whether an id belongs to a current or removed queue of a topic. */
+    public boolean contains(TopicSettings topic, int id) {
+        if (id < topic.queues()) {
+            return id >= 0;
+        }
+        if (id >= store.queueIdLimit(topic.number())) {
+            return false;
+        }
+        QueueIndex queue = store.queue(topic.queue(id));
+        return queue.minOffset() < queue.nextOffset();
+    }
+
+    /**
+     * Returns the offset at which a consumer group's unread messages start. The groups of a topic
+     * get an offset in a queue when it is removed, so a group that lacks one came later and has no
+     * backlog there.
+     */
+    public long unreadFrom(String group, TopicSettings topic, int id) {
+        long queue = topic.queue(id);
+        Long offset = state.offset(group, queue);
+        if (offset != null) {
+            return offset;
+        }
+        boolean cameLater =
+                id >= topic.queues()
+                        && !state.pops().hasPosition(new QueueKey(group, queue))
+                        && state.groupsWithOffsets().stream()
+                                .anyMatch(other -> state.offset(other, queue) != null);
+        return cameLater ? store.queue(queue).nextOffset() : 0;
+    }
+}

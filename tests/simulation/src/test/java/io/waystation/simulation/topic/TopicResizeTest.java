@@ -1,0 +1,130 @@
+package io.waystation.simulation.topic;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+import io.waystation.client.ClientOptions;
+import io.waystation.client.Waystation;
+import io.waystation.simulation.cluster.RawClient;
+import io.waystation.simulation.embedded.NodeApi;
+import io.waystation.simulation.restore.TestCluster;
+import io.waystation.simulation.restore.TestCluster.Shape;
+import io.waystation.wire.ResponseCode;
+import io.waystation.wire.body.MessageQueue;
+import io.waystation.wire.body.TopicConfig;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+/** Tests that no change of a topic makes its unread messages disappear. */
+@Tag("full")
+@Tag("simulation")
+final class TopicResizeTest {
+    @TempDir Path directory;
+
+    @Test
+    void removedQueuesStayInTheLagAndAlarmedAfterARestart() throws Exception {
+        try (TestCluster cluster = new TestCluster(directory, Shape.STANDALONE, 1, Map.of());
+                Waystation client = connect(cluster)) {
+            fillEightQueues(cluster);
+            client.puller("C").commit(queue(0), 1);
+            client.admin().changeTopic(new TopicConfig("T", 4, 4, 6, false));
+            assertEquals(7, client.admin().groupCount("C").messages());
+
+            cluster.nodes.getFirst().stop();
+            cluster.start(0);
+            cluster.await(
+                    "the alarm",
+                    () ->
+                            cluster.admin()
+                                    .get("/alarms")
+                                    .toString()
+                                    .contains("4 in topic T (consumer group C)"));
+            assertEquals(8, client.admin().topicCount("T").messages());
+            assertEquals(8, cluster.admin().get("/groups/C/lag").size());
+            client.puller("later").commit(queue(0), 1);
+            assertEquals(3, client.admin().groupCount("later").messages());
+
+            // A consumer that had received a message before the change can still commit it.
+            client.puller("C").commit(queue(7), 1);
+            assertEquals(6, client.admin().groupCount("C").messages());
+        }
+    }
+
+    @Test
+    void drainedQueuesAreRemovedOnlyOnceEveryGroupHasReadThem() throws Exception {
+        try (TestCluster cluster = new TestCluster(directory, Shape.STANDALONE, 1, Map.of());
+                Waystation client = connect(cluster)) {
+            NodeApi api = cluster.admin();
+            fillEightQueues(cluster);
+            assertEquals(
+                    8,
+                    api.get("/topics/T/hidden-messages", Map.of("readable", "false"))
+                            .path("unread")
+                            .asLong());
+            assertEquals(
+                    4,
+                    api.get("/topics/T/hidden-messages", Map.of("readQueues", "4"))
+                            .path("unread")
+                            .asLong());
+            api.post("/topics/T", Map.of("writeQueues", 4));
+            client.puller("slow").commit(queue(0), 1);
+
+            for (String group : List.of("fast", "slow")) {
+                String refusal =
+                        assertThrows(
+                                        NodeApi.Refused.class,
+                                        () -> api.post("/topics/T/remove-drained-queues", Map.of()))
+                                .toString();
+                assertTrue(refusal.contains("4 unread messages"), refusal);
+                for (int id = 4; id < 8; id++) {
+                    client.puller(group).commit(queue(id), 1);
+                }
+            }
+            api.post("/topics/T/remove-drained-queues", Map.of());
+            assertEquals(4, api.get("/topics/T").path("readQueues").asInt());
+        }
+    }
+
+    @Test
+    void aTopicStaysInABrokerGroupThatHasRemovedQueuesOrPopRetries() throws Exception {
+        try (TestCluster cluster = new TestCluster(directory, Shape.LISTED, 2, Map.of());
+                Waystation client = connect(cluster)) {
+            cluster.admin().post("/broker-groups/g2/create", Map.of());
+            fillEightQueues(cluster);
+            try (RawClient raw = new RawClient(cluster.master(), 20_000)) {
+                assertEquals(ResponseCode.SUCCESS, raw.send("%RETRY%C+T", "retry").code());
+            }
+            client.puller("C").commit(queue(0), 1);
+            cluster.admin().post("/topics/T", Map.of("readQueues", 1, "writeQueues", 1));
+
+            JsonNode moves = cluster.admin().post("/topics/T/spread", Map.of("groups", "g2"));
+            assertEquals(List.of("8 messages for C"), moves.findValuesAsText("obstacle"));
+        }
+    }
+
+    private static void fillEightQueues(TestCluster cluster) throws Exception {
+        cluster.admin().post("/topics", Map.of("name", "T", "queues", 8));
+        try (RawClient raw = new RawClient(cluster.master(), 20_000)) {
+            for (int id = 0; id < 8; id++) {
+                assertEquals(ResponseCode.SUCCESS, raw.sendToQueue("T", id, "m").code());
+            }
+        }
+    }
+
+    private static MessageQueue queue(int id) {
+        return new MessageQueue("T", "g1", id);
+    }
+
+    private static Waystation connect(TestCluster cluster) {
+        return Waystation.connect(ClientOptions.of(cluster.nameServer()));
+    }
+}
