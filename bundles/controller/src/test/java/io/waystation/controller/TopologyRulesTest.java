@@ -156,6 +156,13 @@ final class TopologyRulesTest {
     }
 
     @Test
+    void aSeedGivesWayToTheAddressOfItsReplacement() {
+        List<String> registered = state.topology().routeExchanges(List.of());
+        List<String> seeds = registered.stream().map(each -> each.replace("n2", "lost")).toList();
+        assertEquals(registered, state.topology().routeExchanges(seeds));
+    }
+
+    @Test
     void aCancelledDecommissionKeepsTheNode() {
         change(new Decommission(N1, Map.of(), N2));
         change(new CancelDecommission(N1));

@@ -7,16 +7,19 @@ import io.waystation.spi.cluster.ClusterId;
 import io.waystation.transport.features.ForeignCluster;
 
 import java.security.SecureRandom;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Decides whether an authenticated peer may connect: it must not belong to another cluster, and no
- * other process may be running under its node id. Thread-safe and non-blocking.
+ * Decides whether an authenticated peer may connect: it must not belong to another cluster or have
+ * been replaced, and no other process may be running under its node id. Thread-safe; blocks only to
+ * store a replacement.
  */
 final class Admission {
     private static final String DUPLICATE_NODE = "DUPLICATE_NODE";
@@ -30,6 +33,7 @@ final class Admission {
     private final NodeId self;
     private final Supplier<Optional<ClusterId>> confirmedId;
     private final ReplicaAlarms alarms;
+    private final Generations generations;
     private final Map<NodeId, String> refusedClusters = new ConcurrentHashMap<>();
     private final long incarnation = new SecureRandom().nextLong();
     private final long startedNs = System.nanoTime();
@@ -40,10 +44,16 @@ final class Admission {
      *
      * @param confirmedId supplies this node's cluster id, once the cluster has confirmed it
      */
-    Admission(NodeId self, Supplier<Optional<ClusterId>> confirmedId, ReplicaAlarms alarms) {
+    Admission(
+            NodeId self,
+            Supplier<Optional<ClusterId>> confirmedId,
+            Generations generations,
+            ReplicaAlarms alarms) {
         this.self = self;
         this.confirmedId = confirmedId;
         this.alarms = alarms;
+        this.generations = generations;
+        stopIfReplaced();
     }
 
     /**
@@ -56,7 +66,14 @@ final class Admission {
 
     Greeting greeting(int port, boolean isProbe) {
         long uptimeMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNs);
-        return new Greeting(incarnation, uptimeMs, port, isProbe, ownId());
+        return new Greeting(
+                incarnation,
+                uptimeMs,
+                port,
+                isProbe,
+                ownId(),
+                generations.own(),
+                generations.all());
     }
 
     /**
@@ -76,6 +93,46 @@ final class Admission {
         refusedClusters.put(peer, other);
         new ForeignCluster(self, own, peer, other).raise(alarms, true);
         return Optional.of("(node " + peer + ") belongs to another cluster, " + other);
+    }
+
+    /**
+     * Adopts the replacements that a peer of this cluster knows. Returns the reason for rejecting
+     * the connection if either end has been replaced.
+     *
+     * @param disconnect closes the connection to a node whose replacement was not known before
+     */
+    Optional<String> checkGenerations(NodeId peer, Greeting greeting, Consumer<NodeId> disconnect) {
+        generations.raise(greeting.replaced()).forEach(disconnect);
+        if (stopIfReplaced()) {
+            return Optional.of("cannot be admitted, because this node was replaced");
+        }
+        if (greeting.generation() >= generations.of(peer)) {
+            return Optional.empty();
+        }
+        alarms.raise(
+                new ReplicaAlarm(
+                        DUPLICATE_NODE,
+                        peer.value(),
+                        0,
+                        "The former machine of node %s, which was replaced, has returned and was refused. Run 'waystation node reset --standalone' on it."
+                                .formatted(peer)),
+                DUPLICATE_ALARM_MS);
+        return Optional.of("(node " + peer + ") was replaced by another machine");
+    }
+
+    /** Records that two nodes are connected, which excludes the earlier machines of both. */
+    void connected(NodeId peer, int generation) {
+        List<NodeId> unused = generations.raise(Map.of(self, generations.own(), peer, generation));
+    }
+
+    private boolean stopIfReplaced() {
+        boolean isReplaced = generations.of(self) > generations.own();
+        if (isReplaced) {
+            duplicate.complete(
+                    "Node %s was replaced by a machine with node.generation=%s, so this one stops. Its data is unchanged. To use this machine again, run 'waystation node reset --standalone'."
+                            .formatted(self, generations.of(self)));
+        }
+        return isReplaced;
     }
 
     /** Raises an alarm because two processes are running under a peer's node id. */

@@ -114,6 +114,7 @@ final class Handshake extends ByteToMessageDecoder {
     private @Nullable NodeId peer;
     private FeatureLevel peerLevel = FeatureLevel.V1;
     private @Nullable PeerProcess process;
+    private int peerGeneration;
     private boolean isProbe;
     private boolean hasAgreed;
     private boolean hasPeerAgreed;
@@ -304,7 +305,14 @@ final class Handshake extends ByteToMessageDecoder {
         }
         NodeId node = Objects.requireNonNull(peer);
         Greeting greeting = Greeting.decode(in.readSlice(in.readUnsignedShort()));
-        Optional<String> rejection = checks.admission().rejectionReason(node, greeting);
+        Optional<String> rejection =
+                checks.admission()
+                        .rejectionReason(node, greeting)
+                        .or(
+                                () ->
+                                        checks.admission()
+                                                .checkGenerations(
+                                                        node, greeting, this::disconnect));
         if (rejection.isPresent()) {
             misdialled();
             refuse(context, rejection.get());
@@ -312,8 +320,16 @@ final class Handshake extends ByteToMessageDecoder {
         }
         process = PeerProcess.of(greeting, context.channel().remoteAddress());
         isProbe |= greeting.isProbe();
+        peerGeneration = greeting.generation();
         expected = Expected.AGREEMENT;
         admit(context, node);
+    }
+
+    private void disconnect(NodeId replaced) {
+        Link link = callbacks.link(replaced);
+        if (link != null) {
+            link.close("the node was replaced");
+        }
     }
 
     /**
@@ -442,6 +458,7 @@ final class Handshake extends ByteToMessageDecoder {
             return;
         }
         end();
+        checks.admission().connected(node, peerGeneration);
         boolean hasTls = context.pipeline().get(SslHandler.class) != null;
         MessageCipher cipher =
                 !hasTls && peerLevel.isAtLeast(FeatureLevel.V3)

@@ -182,7 +182,12 @@ public final class TcpTransport
             int idleTimeoutMs,
             PeerLevels peerLevels,
             PeerTls tls) {
-        Admission admission = new Admission(nodes.self(), Optional::empty, ReplicaAlarms.NONE);
+        Admission admission =
+                new Admission(
+                        nodes.self(),
+                        Optional::empty,
+                        new Generations(0, null),
+                        ReplicaAlarms.NONE);
         return start(
                 nodes, address, secret, idleTimeoutMs, new PeerChecks(peerLevels, tls, admission));
     }

@@ -67,6 +67,8 @@ public final class TransportComponent
     public @interface Settings {
         String node_id();
 
+        int node_generation();
+
         String bind_address();
 
         int transport_port();
@@ -103,6 +105,7 @@ public final class TransportComponent
 
     private final NodeTransport transport;
     private final NodeFeatures features;
+    private final Generations generations;
     private final Admission admission;
     private final TlsService tls;
     private final NodeClock clock;
@@ -134,8 +137,10 @@ public final class TransportComponent
         features =
                 new NodeFeatures(
                         self, data, isStandalone, environment, membershipFile(data), alarms);
-        admission = new Admission(self, features::confirmedId, alarms);
+        generations = new Generations(settings.node_generation(), data.resolve(Generations.FILE));
+        admission = new Admission(self, features::confirmedId, generations, alarms);
         if (isStandalone) {
+            Generations.discard(data.resolve(Generations.FILE));
             transport = new StandaloneTransport(self);
             clock = machine;
         } else {
@@ -237,6 +242,11 @@ public final class TransportComponent
     @Override
     public boolean hasRefusedCluster(ClusterId other) {
         return admission.hasRefusedCluster(other);
+    }
+
+    @Override
+    public int generation(NodeId node) {
+        return generations.of(node);
     }
 
     @Override

@@ -25,7 +25,8 @@ import java.util.stream.Stream;
 
 /**
  * Runs transport components in this process, each with its own home directory on disk. A home is
- * named after its node; {@code n1-copy} is a second home of node {@code n1}.
+ * named after its node; {@code n1-copy} is a second home of node {@code n1}, and {@code n1-new} its
+ * replacement.
  */
 final class Homes implements AutoCloseable {
     /** A separate loopback address, so that outgoing connections cannot occupy the nodes' ports. */
@@ -65,6 +66,7 @@ final class Homes implements AutoCloseable {
         Map<String, Object> values =
                 Map.ofEntries(
                         Map.entry("node_id", nodeOf(home)),
+                        Map.entry("node_generation", home.endsWith("-new") ? 1 : 0),
                         Map.entry("bind_address", HOST),
                         Map.entry("transport_port", port(home)),
                         Map.entry("cluster_nodes", entries.toArray(String[]::new)),
@@ -174,7 +176,7 @@ final class Homes implements AutoCloseable {
     }
 
     private static String nodeOf(String home) {
-        return home.replace("-copy", "");
+        return home.replaceAll("-copy|-new", "");
     }
 
     static String read(Path file) {

@@ -75,6 +75,31 @@ final class MovedAndCopiedNodesTest {
         assertEquals(homes.address(original), homes.node(peer).address(new NodeId(original)));
     }
 
+    @Test
+    void aReplacedMachineIsRefusedByAnyNodeThatHasHeardOfItsSuccessor() {
+        NodeId replaced = new NodeId("n1");
+        homes.start("n3");
+        homes.start("n1", "n3");
+        await(() -> homes.node("n3").isConnected(replaced));
+        assertThrows(WaystationException.class, () -> homes.start("n1-new", "n3"));
+        assertEquals(0, homes.node("n3").generation(replaced), "the original still runs");
+
+        homes.stop("n1");
+        homes.start("n1-new", "n3");
+        await(() -> homes.node("n3").generation(replaced) == 1);
+        homes.stop("n1-new");
+        homes.start("n2", "n3");
+        await(() -> homes.node("n2").generation(replaced) == 1);
+        homes.stop("n2", "n3");
+        homes.start("n2");
+
+        assertEquals("n1 1\nn1 1\n", Homes.read(homes.data("n2").resolve(Generations.FILE)));
+        assertThrows(WaystationException.class, () -> homes.start("n1", "n2"));
+        homes.stop("n2");
+        assertThrows(WaystationException.class, () -> homes.start("n1"));
+        assertTrue(homes.stopReason("n1").contains("was replaced"));
+    }
+
     /** The raw peer simulates a process whose machine lost power, so its connection stays open. */
     @Test
     @Tag("full")

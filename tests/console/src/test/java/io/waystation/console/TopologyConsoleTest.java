@@ -39,13 +39,7 @@ final class TopologyConsoleTest {
     void changesGroupsAndNodes() throws Exception {
         Browser.assumeInstalled();
         try (ThreeNodes nodes = new ThreeNodes("sync", Map.of())) {
-            for (String node : List.of("n2", "n3")) {
-                Files.writeString(
-                        nodes.home(node).resolve("etc/waystation.properties"),
-                        "node.roles = nameserver,broker\napi.port = 0\n",
-                        StandardOpenOption.APPEND);
-            }
-            nodes.start();
+            startWithOneConsole(nodes);
             assertEquals(0, nodes.execute("n1", "topic", "create", "orders").code());
             String nameServers = nodes.cluster().nameServers();
             try (Browser browser = Browser.open(consoleUrl(nodes.home("n1")), "en-US");
@@ -65,6 +59,74 @@ final class TopologyConsoleTest {
                 browser.seeTextGone("#broker-groups", "g2");
             }
         }
+    }
+
+    @Test
+    @CarriesOut(view = "Nodes", value = "REPLACE_NODE")
+    void confirmsWeakerSettingsAndReplacesANode() throws Exception {
+        Browser.assumeInstalled();
+        try (ThreeNodes nodes = new ThreeNodes("sync", Map.of())) {
+            startWithOneConsole(nodes);
+            try (Browser browser = Browser.open(consoleUrl(nodes.home("n1")), "en-US")) {
+                ConsoleNode.setUp(browser, nodes.home("n1"));
+                TopologyPage page = new TopologyPage(browser);
+                nodes.cluster().kill("n3");
+                addSettings(nodes, "n3", "console.insecure = true\n");
+                nodes.cluster().restart("n3", ThreeNodes.LIMIT);
+                page.onNode("n3", "confirm-settings");
+                page.submit("replaces console.insecure=false", "Confirmed");
+                replace(page, nodes);
+            }
+        }
+    }
+
+    private static void replace(TopologyPage page, ThreeNodes nodes) throws Exception {
+        Browser browser = page.browser();
+        nodes.cluster().kill("n3");
+        try (ConsoleNode fresh = ConsoleNode.startReachable()) {
+            awaitInSync(nodes, 2);
+            page.onNode("n3", "replace-node");
+            browser.seeText("#preview", "It copies g1 from the master");
+            browser.picture("replace-node");
+            browser.click("#submit");
+            browser.click("#copy-join-token");
+            browser.seeText("#copy-join-token", "Copied");
+            browser.picture("replace-node-token");
+
+            browser.moveTo(fresh.url());
+            browser.go("/");
+            browser.click("#join-cluster");
+            browser.paste("#join-token");
+            browser.type("#code", fresh.setupCode());
+            browser.click("#next");
+            browser.seeText("#node-name", "replaces the lost node");
+            browser.click("#join");
+            browser.seeText("#outcome", "This node has joined the cluster");
+
+            awaitInSync(nodes, 3);
+            nodes.await(
+                    "the new name server",
+                    () ->
+                            nodes.query("n1", "cluster", "topology")
+                                    .path("nameServers")
+                                    .toString()
+                                    .contains(fresh.nameServer()));
+        }
+    }
+
+    private static void startWithOneConsole(ThreeNodes nodes) throws IOException {
+        for (String node : List.of("n2", "n3")) {
+            addSettings(nodes, node, "node.roles = nameserver,broker\napi.port = 0\n");
+        }
+        nodes.start();
+    }
+
+    private static void addSettings(ThreeNodes nodes, String node, String lines)
+            throws IOException {
+        Files.writeString(
+                nodes.home(node).resolve("etc/waystation.properties"),
+                lines,
+                StandardOpenOption.APPEND);
     }
 
     private static void changeGroups(TopologyPage page, AcknowledgedMessages messages) {

@@ -29,7 +29,8 @@ public final class DataOwner {
     static final String STRATEGY = "broker.strategy";
 
     /** The settings whose defaults would make a member another node, or stop its replication. */
-    private static final List<String> IDENTITY = List.of(NODE_ID, GROUPS, STRATEGY);
+    private static final List<String> IDENTITY =
+            List.of(NODE_ID, "node.generation", GROUPS, STRATEGY);
 
     private final Home home;
     private final Optional<Map<String, String>> recorded;

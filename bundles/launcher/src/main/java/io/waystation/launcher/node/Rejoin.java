@@ -11,6 +11,7 @@ import io.waystation.launcher.config.SettingsEditor;
 import io.waystation.launcher.config.SettingsFile;
 import io.waystation.launcher.home.Home;
 import io.waystation.launcher.home.StartException;
+import io.waystation.spi.file.DurableFiles;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -85,6 +86,8 @@ public record Rejoin(Home home) {
 
     /** Writes the changes of {@link #plan}. The caller holds the node's lock. */
     public void run(Map<String, String> changes) throws IOException {
+        // Compared with an outdated baseline, the restored data settings would count as edits.
+        DurableFiles.delete(home.etc().resolve("waystation.baseline"));
         Settings settings = editor().applyWithoutFallback(changes);
         OfflineAudit.append(
                 home,

@@ -58,6 +58,7 @@ import io.waystation.management.secrets.Secrets;
 import io.waystation.management.settings.EffectiveSettings;
 import io.waystation.management.settings.GroupSettings;
 import io.waystation.management.settings.NodeSettings;
+import io.waystation.management.setup.NodeReplacement;
 import io.waystation.management.setup.NodeSetup;
 import io.waystation.management.site.SiteChanges;
 import io.waystation.management.site.SitePairing;
@@ -159,6 +160,10 @@ public final class Operator {
 
     public NodeLifecycle nodeLifecycle() {
         return new NodeLifecycle(features.topology, features.nodes);
+    }
+
+    public NodeReplacement nodeReplacement() {
+        return features.replacement;
     }
 
     public Zones zones() {

@@ -44,6 +44,7 @@ import io.waystation.management.resilience.Resilience;
 import io.waystation.management.restore.Restores;
 import io.waystation.management.secrets.Secrets;
 import io.waystation.management.settings.NodeSettings;
+import io.waystation.management.setup.NodeReplacement;
 import io.waystation.management.setup.NodeSetup;
 import io.waystation.management.site.SiteChanges;
 import io.waystation.management.site.SitePairing;
@@ -65,6 +66,7 @@ final class UserFeatures {
     final BrokerGroups brokerGroups;
     final Nodes nodes;
     final NodeSetup setup;
+    final NodeReplacement replacement;
     final Voters voters;
     final TopologyAccess topology;
     final Upgrades upgrades;
@@ -132,6 +134,7 @@ final class UserFeatures {
                         parts.data(),
                         cluster.tls());
         topology = new TopologyAccess(context, controller, parts.nodeCalls(), reader);
+        replacement = new NodeReplacement(topology, setup, parts.container());
         voters = new Voters(context, controller, configuration, known);
         upgrades = new Upgrades(context, parts.upgrade());
         LayoutReader layouts = parts.layouts();

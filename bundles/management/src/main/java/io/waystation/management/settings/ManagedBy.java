@@ -61,6 +61,7 @@ public enum ManagedBy {
         return switch (key) {
             case "node.id", "cluster.secret" -> isStandalone ? SETUP : FILE;
             case "node.zone" -> isStandalone ? SETUP : NODES;
+            case "node.generation" -> NODES;
             case "node.roles" -> isStandalone ? FILE : NODES;
             case "cluster.name", "broker.group" -> FILE;
             case "broker.groups" -> isStandalone ? SETUP : BROKER_GROUPS;

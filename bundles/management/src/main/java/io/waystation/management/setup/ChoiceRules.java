@@ -64,12 +64,29 @@ final class ChoiceRules {
             problems.put(SetupCheck.JOIN_TOKEN, e.getMessage());
             return;
         }
-        if (token.names().contains(desired.name())) {
+        token.replacedName()
+                .filter(name -> !name.equals(desired.name()))
+                .ifPresent(
+                        name ->
+                                problems.put(
+                                        SetupCheck.NAME,
+                                        "This token replaces node " + name + ": use that name"));
+        token.replacedZone()
+                .filter(zone -> !zone.equals(desired.zone()))
+                .ifPresent(
+                        zone ->
+                                problems.put(
+                                        SetupCheck.ZONE,
+                                        "The replaced node is in zone "
+                                                + zone
+                                                + ": use that zone, and change it afterwards"));
+        if (token.replacedName().isEmpty() && token.names().contains(desired.name())) {
             problems.put(
                     SetupCheck.NAME,
                     "Node "
                             + desired.name()
-                            + " already exists or was decommissioned: choose another name");
+                            + " already exists or was decommissioned: choose another name, or use"
+                            + " Replace node ('waystation node replace')");
         }
         if (desired.staysOnLoopback() && !token.isOnLoopback()) {
             problems.putIfAbsent(SetupCheck.ADDRESS, unreachable(desired.address()));

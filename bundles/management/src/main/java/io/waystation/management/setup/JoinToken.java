@@ -7,12 +7,15 @@ import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.settings.ValueType;
+import io.waystation.spi.topology.NodeInfo;
 import io.waystation.spi.topology.Topology;
 
 import java.io.IOException;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -62,6 +65,34 @@ record JoinToken(
                 topology.routeExchanges(exchanges),
                 Stream.concat(names.stream(), topology.removedNodes().stream().map(NodeId::value))
                         .toList());
+    }
+
+    /** Returns a copy with which a new machine takes over a node's name and zone. */
+    JoinToken replacing(NodeInfo node, int generation) {
+        Map<String, String> adopted = new TreeMap<>(settings);
+        adopted.put(NodePlan.NAME, node.id().value());
+        adopted.put(NodePlan.ZONE, node.zone());
+        adopted.put("node.generation", Integer.toString(generation));
+        return new JoinToken(
+                adopted,
+                nodes,
+                without(nameServers, node.endpoints().nameServer()),
+                without(exchanges, node.endpoints().routeExchange()),
+                names);
+    }
+
+    private static List<String> without(List<String> addresses, String lost) {
+        return addresses.stream().filter(address -> !address.equals(lost)).toList();
+    }
+
+    /** Returns the name of the node that this token replaces, if it does. */
+    Optional<String> replacedName() {
+        return Optional.ofNullable(settings.get(NodePlan.NAME));
+    }
+
+    /** Returns the zone of the node that this token replaces, if it does. */
+    Optional<String> replacedZone() {
+        return Optional.ofNullable(settings.get(NodePlan.ZONE));
     }
 
     String text() {

@@ -24,9 +24,11 @@ public final class NodeJoin {
      *
      * @param cluster the name of the token's cluster
      * @param names the node names that are in use there
+     * @param replaced the name of the node that the token replaces, or an empty string
      * @param address an address of this node that the cluster can probably reach
      */
-    public record Proposal(String cluster, List<String> names, String zone, String address) {}
+    public record Proposal(
+            String cluster, List<String> names, String replaced, String zone, String address) {}
 
     /**
      * Creates the join for one request.
@@ -61,7 +63,8 @@ public final class NodeJoin {
         return new Proposal(
                 token.settings().getOrDefault("cluster.name", ""),
                 token.names(),
-                now.zone(),
+                token.replacedName().orElse(""),
+                token.replacedZone().orElse(now.zone()),
                 now.staysOnLoopback()
                         ? NetworkProbe.sourceAddress(token).orElse(now.address())
                         : now.address());

@@ -27,8 +27,8 @@ record NodePlan(Map<String, String> now) {
     static final String NAME_SERVERS = "nameserver.list";
     static final String EXCHANGES = "hazelcast.list";
 
-    private static final String NAME = "node.id";
-    private static final String ZONE = "node.zone";
+    static final String NAME = "node.id";
+    static final String ZONE = "node.zone";
     private static final String BIND = "bind.address";
     private static final String ADVERTISED = "advertised.address";
     private static final String CONSOLE = "console.address";
@@ -145,7 +145,8 @@ record NodePlan(Map<String, String> now) {
     }
 
     private static String joined(List<String> existing, String own) {
-        return String.join(",", Stream.concat(existing.stream(), Stream.of(own)).toList());
+        return String.join(
+                ",", Stream.concat(existing.stream(), Stream.of(own)).distinct().toList());
     }
 
     private String self(NodeChoice desired) {

@@ -11,6 +11,7 @@ import io.waystation.management.cluster.Nodes;
 import io.waystation.management.state.Controller;
 import io.waystation.management.state.LocalSettings;
 import io.waystation.management.state.SecretFile;
+import io.waystation.spi.NodeId;
 import io.waystation.spi.tls.NodeTls;
 import io.waystation.spi.tls.TlsPolicy;
 
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * The setup wizard: sets this node's name, zone, address and cluster membership on behalf of one
@@ -174,19 +176,19 @@ public final class NodeSetup {
      */
     public String createJoinToken() {
         return context.apply(
-                INVITE_NODE,
-                new Change("", "", ""),
-                () -> {
-                    ControllerView view =
-                            controller.view().orElseThrow(Controller::standaloneError);
-                    Map<String, String> addresses = self.addresses();
-                    List<String> voters =
-                            view.state().voters().nodes().stream()
-                                    .map(node -> node + "@" + addresses.get(node.value()))
-                                    .toList();
-                    return plan().joinToken(voters, List.copyOf(addresses.keySet()))
-                            .updatedFrom(view.state().topology())
-                            .text();
-                });
+                INVITE_NODE, new Change("", "", ""), () -> joinToken(_ -> true).text());
+    }
+
+    /** Creates a join token whose seed nodes are among the selected voters. */
+    JoinToken joinToken(Predicate<NodeId> isSeed) {
+        ControllerView view = controller.view().orElseThrow(Controller::standaloneError);
+        Map<String, String> addresses = self.addresses();
+        List<String> voters =
+                view.state().voters().nodes().stream()
+                        .filter(isSeed)
+                        .map(node -> node + "@" + addresses.get(node.value()))
+                        .toList();
+        return plan().joinToken(voters, List.copyOf(addresses.keySet()))
+                .updatedFrom(view.state().topology());
     }
 }

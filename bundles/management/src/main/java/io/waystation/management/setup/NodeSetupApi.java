@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 
 /** The HTTP routes for the setup wizard's steps. */
 public record NodeSetupApi(NodeSetup setup) {
@@ -53,12 +54,17 @@ public record NodeSetupApi(NodeSetup setup) {
             @Default("") String invitation,
             @Default("false") boolean preview) {
         NodeChoice now = setup.current();
+        Optional<JoinToken> token =
+                Optional.of(invitation).filter(text -> !text.isEmpty()).map(JoinToken::of);
         NodeChoice wanted =
                 new NodeChoice(
-                        Objects.requireNonNullElse(name, now.name()),
+                        Objects.requireNonNullElse(
+                                name, token.flatMap(JoinToken::replacedName).orElse(now.name())),
                         "".equals(zone)
                                 ? DEFAULT_ZONE
-                                : Objects.requireNonNullElse(zone, now.zone()),
+                                : Objects.requireNonNullElse(
+                                        zone,
+                                        token.flatMap(JoinToken::replacedZone).orElse(now.zone())),
                         Objects.requireNonNullElse(address, now.address()),
                         Objects.requireNonNullElse(strategy, now.strategy()),
                         invitation);

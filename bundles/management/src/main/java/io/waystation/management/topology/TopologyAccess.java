@@ -30,7 +30,7 @@ public record TopologyAccess(
         ActionContext context, Controller controller, NodeCalls calls, GroupReader reader) {
     private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(45);
 
-    ControllerState state() {
+    public ControllerState state() {
         ControllerView view =
                 controller
                         .view()
@@ -85,7 +85,7 @@ public record TopologyAccess(
                                         Reason.NOT_FOUND, "There is no broker group " + name));
     }
 
-    static NodeInfo node(ControllerState state, String name) {
+    public static NodeInfo node(ControllerState state, String name) {
         return state.topology().nodes().values().stream()
                 .filter(node -> node.id().value().equals(name))
                 .findFirst()

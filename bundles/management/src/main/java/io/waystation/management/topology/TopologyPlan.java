@@ -37,6 +37,10 @@ public record TopologyPlan(List<Step> steps, List<String> obstacles) {
         MOVE_VOTE("Node %s replaces node %s as a controller voter."),
         DROP_VOTE("Node %s stops voting without a replacement; voters left: %s."),
         REMOVE_NODE("Remove node %s from the cluster. Its name cannot be used again."),
+        TAKE_OVER("A new machine joins with the token as node %s in zone %s."),
+        REBUILD_REPLICA("It copies %s from the master."),
+        REBUILD_VOTER("It becomes a controller voter."),
+        REFUSE_FORMER("From then on, the cluster refuses the former machine of node %s."),
         NAME_SERVERS("Configure clients with the remaining name servers: %s"),
         SET("Set %s to %s."),
         RELEASE_SETTING(
@@ -50,7 +54,7 @@ public record TopologyPlan(List<Step> steps, List<String> obstacles) {
             this.format = format;
         }
 
-        Step with(Object... arguments) {
+        public Step with(Object... arguments) {
             return new Step(
                     this,
                     Stream.of(arguments).map(String::valueOf).toList(),
@@ -71,7 +75,7 @@ public record TopologyPlan(List<Step> steps, List<String> obstacles) {
     }
 
     /** Returns this plan, or throws INVALID with its failed preconditions. */
-    TopologyPlan checked() {
+    public TopologyPlan checked() {
         ManagementException.requireNone(obstacles);
         return this;
     }

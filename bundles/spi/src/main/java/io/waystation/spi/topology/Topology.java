@@ -82,8 +82,8 @@ public record Topology(
     /**
      * Returns either the seed addresses from the node's settings or the addresses that nodes have
      * registered. The seeds are used until there are more registered addresses than seeds, or a
-     * node has been removed. The lists are never merged, because they may spell the same address
-     * differently.
+     * node has been removed or has another address. The lists are never merged, because they may
+     * spell the same address differently.
      */
     private List<String> addresses(Function<NodeInfo.Endpoints, String> kind, List<String> seeds) {
         List<String> registered =
@@ -92,7 +92,12 @@ public record Topology(
                         .map(kind)
                         .filter(address -> !address.isEmpty())
                         .toList();
-        boolean areSeedsOutdated = registered.size() > seeds.size() || !removedNodes.isEmpty();
+        boolean hasNodeMoved =
+                registered.size() == seeds.size()
+                        && !Collections.disjoint(registered, seeds)
+                        && !registered.containsAll(seeds);
+        boolean areSeedsOutdated =
+                registered.size() > seeds.size() || hasNodeMoved || !removedNodes.isEmpty();
         return areSeedsOutdated && !registered.isEmpty() ? registered : seeds;
     }
 }

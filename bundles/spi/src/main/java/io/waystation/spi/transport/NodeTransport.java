@@ -27,6 +27,11 @@ public interface NodeTransport {
         return "";
     }
 
+    /** Returns how often a node has been replaced by another machine. Non-blocking. */
+    default int generation(NodeId node) {
+        return 0;
+    }
+
     /** Returns whether this node has a connection to another. The default has none. */
     default boolean isConnected(NodeId node) {
         return false;

@@ -49,20 +49,7 @@ final class GrownCluster implements AutoCloseable {
      */
     void create(String strategy) throws Exception {
         for (String node : NAMES) {
-            int port = FreePorts.allocate(PORTS);
-            firstPorts.put(node, port);
-            Files.createDirectories(home(node).resolve("etc"));
-            Files.writeString(
-                    settings(node),
-                    """
-                    nameserver.port = %d
-                    hazelcast.port = %d
-                    transport.port = %d
-                    console.port = %d
-                    broker.port = %d
-                    """
-                            .formatted(port, port + 1, port + 2, port + 3, port + 6));
-            start(node);
+            install(node);
         }
         NAMES.forEach(this::awaitReady);
         Path answers =
@@ -85,6 +72,24 @@ final class GrownCluster implements AutoCloseable {
             await(strategy, () -> group("n1").path("strategy").asText().equals(strategy));
         }
         awaitHealthy();
+    }
+
+    /** Starts a new standalone node on unused ports, without waiting for it. */
+    void install(String node) throws IOException {
+        int port = FreePorts.allocate(PORTS);
+        firstPorts.put(node, port);
+        Files.createDirectories(home(node).resolve("etc"));
+        Files.writeString(
+                settings(node),
+                """
+                nameserver.port = %d
+                hazelcast.port = %d
+                transport.port = %d
+                console.port = %d
+                broker.port = %d
+                """
+                        .formatted(port, port + 1, port + 2, port + 3, port + 6));
+        start(node);
     }
 
     /** Starts a node without waiting for it. */

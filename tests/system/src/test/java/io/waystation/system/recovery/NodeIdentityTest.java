@@ -26,10 +26,12 @@ import io.waystation.wire.body.MessageQueue;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.file.Files;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -39,8 +41,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /**
- * Tests nodes that restart with an empty disk, at new addresses, as a duplicate, or with a wrong
- * clock.
+ * Tests nodes that restart with an empty disk, without settings, at new addresses, as a duplicate,
+ * or with a wrong clock.
  */
 @Tag("full")
 @Tag("recovery")
@@ -71,6 +73,57 @@ final class NodeIdentityTest {
         copyOfANodeIsRefused();
         masterWithAWrongClockKeepsItsTimers();
         emptyNodeWithoutPeersStartsANewCluster();
+    }
+
+    @Test
+    void clusterSurvivesLostSettingsAndALostMachine() throws Exception {
+        cluster.create("sync");
+        cluster.awaitStable("n1");
+        MasterRoutes.await(cluster.nameServers(), 1);
+        cluster.run("n1", "topic", "create", TOPIC, "--timeout=60");
+        send(1_000);
+
+        nodeWithoutItsSettingsRejoins();
+        firstNodeIsReplaced();
+    }
+
+    private void nodeWithoutItsSettingsRejoins() throws Exception {
+        String token = cluster.run("n1", "node", "join-token").strip();
+        cluster.kill(List.of("n3"));
+        Files.move(cluster.home("n3").resolve("etc"), cluster.home("n3").resolve("lost"));
+        assertExit(2, "belongs to a cluster", "n3");
+
+        cluster.run("n3", Runbook.command("belongs to a cluster", token));
+        Files.writeString(
+                cluster.settings("n3"), "console.insecure = true\n", StandardOpenOption.APPEND);
+        cluster.start("n3");
+        cluster.awaitInSync();
+        await("an alarm", () -> cluster.check("n2").contains("SECURITY_CHANGE_HELD"));
+        cluster.run("n2", Runbook.command("SECURITY_CHANGE_HELD", "n3"));
+        cluster.awaitHealthy();
+    }
+
+    private void firstNodeIsReplaced() throws Exception {
+        cluster.kill(List.of("n1"));
+        Files.move(cluster.home("n1"), cluster.home("former"));
+        cluster.install("n1");
+        cluster.awaitReady("n1");
+        cluster.query("n2", "node", "replace", "n1", "--dry-run");
+
+        String token = cluster.run("n2", Runbook.command("A machine is lost", "n1")).strip();
+        cluster.run("n1", "join", token, "--name=n1");
+
+        cluster.awaitHealthy();
+        assertExit(3, "was replaced", "former");
+        send(100);
+        assertAllReadable();
+    }
+
+    private void assertExit(int code, String reason, String node) throws Exception {
+        Process process = cluster.start(node);
+        await("the exit", () -> !process.isAlive() || cluster.output(node).contains("READY"));
+        assertTrue(cluster.output(node).contains(reason), cluster.output(node));
+        assertEquals(code, process.waitFor());
     }
 
     private void emptyNodeWithoutPeersStartsANewCluster() throws Exception {

@@ -9,13 +9,16 @@ import com.vaadin.flow.component.icon.VaadinIcon;
 import com.vaadin.flow.router.Route;
 import com.vaadin.flow.router.RouteAlias;
 
+import io.waystation.management.alert.Alarm;
 import io.waystation.management.cluster.BrokerGroups;
 import io.waystation.management.cluster.Node;
 import io.waystation.management.cluster.Nodes;
 import io.waystation.management.cluster.Voters;
 import io.waystation.management.connect.BrokerGroup;
 import io.waystation.management.service.Operator;
+import io.waystation.management.setup.NodeReplacement;
 import io.waystation.management.setup.NodeSetup;
+import io.waystation.management.topology.HeldSettings;
 import io.waystation.management.topology.NodeLifecycle;
 import io.waystation.management.topology.TopologyReport;
 import io.waystation.webapp.ui.CurrentUser;
@@ -51,13 +54,18 @@ public final class NodesView extends LiveView<NodesView.Data> {
 
     private static final long serialVersionUID = 1;
 
-    record Data(List<Node> nodes, List<BrokerGroup> groups, TopologyReport topology) {}
+    record Data(
+            List<Node> nodes,
+            List<BrokerGroup> groups,
+            TopologyReport topology,
+            List<Alarm> alarms) {}
 
     private final Rows<Node> nodes = new Rows<>(Node::id);
     private final DataGrid<Node> grid = new DataGrid<>(nodes);
     private final Paragraph nameServers = new Paragraph();
     private final ReplicationPicture picture = new ReplicationPicture("cluster");
     private transient TopologyReport topology = TopologyReport.NONE;
+    private transient List<Alarm> alarms = List.of();
 
     public NodesView() {
         super("nodes.title");
@@ -119,6 +127,16 @@ public final class NodesView extends LiveView<NodesView.Data> {
                         isRegistered,
                         node -> withEntry(node, new TopologyForms(this)::changeNode))
                 .addToMenu(
+                        NodeLifecycle.CHANGE_NODE,
+                        "confirm-settings",
+                        this::holdsSettings,
+                        node -> new TopologyForms(this).confirmSettings(node.id()))
+                .addToMenu(
+                        NodeReplacement.REPLACE_NODE,
+                        "replace-node",
+                        isRegistered,
+                        node -> new TopologyForms(this).replace(node.id()))
+                .addToMenu(
                         NodeLifecycle.CANCEL_DECOMMISSION,
                         "cancel-decommission",
                         this::isLeaving,
@@ -133,6 +151,11 @@ public final class NodesView extends LiveView<NodesView.Data> {
 
     private void withEntry(Node node, Consumer<TopologyReport.NodeEntry> work) {
         topology.node(node.id()).ifPresent(work);
+    }
+
+    private boolean holdsSettings(Node node) {
+        return alarms.stream()
+                .anyMatch(alarm -> alarm.subject().equals(HeldSettings.ALARM + " " + node.id()));
     }
 
     private boolean isLeaving(Node node) {
@@ -184,12 +207,13 @@ public final class NodesView extends LiveView<NodesView.Data> {
                 operator.nodes().list().stream()
                         .filter(node -> !report.removedNodes().contains(node.id()))
                         .toList();
-        return new Data(members, operator.brokerGroups().list(), report);
+        return new Data(members, operator.brokerGroups().list(), report, operator.alarms().list());
     }
 
     @Override
     public void show(Data data) {
         topology = data.topology;
+        alarms = data.alarms;
         nodes.show(data.nodes);
         nameServers.setVisible(!topology.nameServers().isEmpty());
         nameServers.setText(

@@ -8,7 +8,6 @@ import com.vaadin.flow.component.html.Paragraph;
 import com.vaadin.flow.component.textfield.TextArea;
 
 import io.waystation.management.setup.NodeChoice;
-import io.waystation.management.setup.NodeSetup;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.CopyButton;
 
@@ -16,7 +15,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Creates a join token on request, and explains how a new node uses it. */
-final class JoinTokenPanel extends Div {
+public final class JoinTokenPanel extends Div {
     private static final long serialVersionUID = 1;
 
     private final ConsoleView view;
@@ -28,6 +27,10 @@ final class JoinTokenPanel extends Div {
     private List<String> nodes = List.of();
 
     JoinTokenPanel(ConsoleView view) {
+        this(view, "join");
+    }
+
+    private JoinTokenPanel(ConsoleView view, String lastStep) {
         this.view = view;
         token.setId("join-token");
         token.setReadOnly(true);
@@ -40,19 +43,27 @@ final class JoinTokenPanel extends Div {
         copy = new CopyButton(token);
         created = new Div(token, copy, loopback);
         created.setVisible(false);
-        create = view.button("create-join-token", this::create);
+        create =
+                view.button(
+                        "create-join-token", () -> show(view.operator().setup().createJoinToken()));
         OrderedList steps = new OrderedList();
         steps.addClassName("steps");
         steps.getStyle().set("margin-bottom", ".5rem");
-        Stream.of("install", "code", "join")
+        Stream.of("install", "code", lastStep)
                 .forEach(step -> steps.add(new ListItem(getTranslation("growth.how." + step))));
         add(steps, create, created);
     }
 
-    private void create() {
-        NodeSetup setup = view.operator().setup();
-        token.setValue(setup.createJoinToken());
-        NodeChoice own = setup.current();
+    /** Returns a panel that shows the token with which a new machine replaces a node. */
+    public static JoinTokenPanel replacing(ConsoleView view, String joinToken) {
+        JoinTokenPanel panel = new JoinTokenPanel(view, "replace");
+        panel.show(joinToken);
+        return panel;
+    }
+
+    private void show(String joinToken) {
+        token.setValue(joinToken);
+        NodeChoice own = view.operator().setup().current();
         loopback.setText(getTranslation("growth.loopback", own.address()));
         loopback.setVisible(own.staysOnLoopback());
         copy.reset();

@@ -105,8 +105,17 @@ public final class JoinView extends VerticalLayout implements BeforeEnterObserve
     }
 
     private void askForNode(NodeJoin.Proposal proposal) {
+        boolean replaces = !proposal.replaced().isEmpty();
         fields.name.setHelperText(
-                getTranslation("join.nameHelp", String.join(", ", proposal.names())));
+                replaces
+                        ? getTranslation("join.replaces")
+                        : getTranslation("join.nameHelp", String.join(", ", proposal.names())));
+        fields.name.setReadOnly(replaces);
+        fields.zone.setReadOnly(replaces);
+        if (replaces) {
+            fields.name.setValue(proposal.replaced());
+            fields.zone.setValue(proposal.zone());
+        }
         if (fields.address.isEmpty()) {
             fields.zone.setValue(proposal.zone());
             fields.address.setValue(proposal.address());

@@ -9,6 +9,7 @@ import com.vaadin.flow.component.select.Select;
 import com.vaadin.flow.component.textfield.IntegerField;
 import com.vaadin.flow.component.textfield.TextField;
 
+import io.waystation.management.setup.NodeReplacement;
 import io.waystation.management.topology.GroupLifecycle;
 import io.waystation.management.topology.InstalledStrategy;
 import io.waystation.management.topology.NodeLifecycle;
@@ -17,7 +18,9 @@ import io.waystation.management.topology.TopologyReport;
 import io.waystation.management.topology.TopologyReport.GroupEntry;
 import io.waystation.management.topology.TopologyReport.NodeEntry;
 import io.waystation.webapp.ui.ConsoleView;
+import io.waystation.webapp.ui.Form;
 import io.waystation.webapp.ui.PlanForm;
+import io.waystation.webapp.ui.setup.JoinTokenPanel;
 
 import java.util.List;
 import java.util.function.Supplier;
@@ -136,6 +139,34 @@ public final class TopologyForms {
                             () -> nodes.previewDecommission(node.id(), replacement),
                             () -> nodes.decommission(node.id(), replacement));
                 });
+    }
+
+    /** Previews the replacement of a lost node, and then shows the new machine's join token. */
+    public void replace(String node) {
+        NodeReplacement replacement = view.operator().nodeReplacement();
+        new PlanForm(view, "replace-node", subject("nodes.node", node))
+                .open(
+                        () ->
+                                new PlanForm.Request<>(
+                                        () -> translate(replacement.preview(node)),
+                                        () -> replacement.replace(node)),
+                        token ->
+                                new Form(view, view.getTranslation("button.replace-node"))
+                                        .wide()
+                                        .with(
+                                                subject("nodes.node", node),
+                                                JoinTokenPanel.replacing(view, token.joinToken()))
+                                        .show("button.close"));
+    }
+
+    public void confirmSettings(String node) {
+        open(
+                "confirm-settings",
+                List.of(subject("nodes.node", node)),
+                () ->
+                        request(
+                                () -> nodes.previewConfirmSettings(node),
+                                () -> nodes.confirmSettings(node)));
     }
 
     private void open(

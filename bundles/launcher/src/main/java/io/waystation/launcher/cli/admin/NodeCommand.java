@@ -24,6 +24,7 @@ import java.util.Map;
             NodeCommand.JoinToken.class,
             NodeLifecycleCommands.Change.class,
             NodeLifecycleCommands.ConfirmSettings.class,
+            NodeLifecycleCommands.Replace.class,
             NodeLifecycleCommands.Decommission.class,
             NodeLifecycleCommands.CancelDecommission.class,
             NodeCommand.HandOver.class,

@@ -70,6 +70,31 @@ public final class NodeLifecycleCommands {
     }
 
     @Command(
+            name = "replace",
+            description = {
+                "Prints the join token with which a new machine replaces a lost node.",
+                "Run 'waystation join JOIN_TOKEN --name NODE --address HOST' there. The cluster"
+                        + " then refuses the former machine."
+            })
+    public static final class Replace extends PlannedCommand {
+        @Parameters(paramLabel = "NODE", description = "Name of the node.")
+        private String name = "";
+
+        @Override
+        public void run(ApiClient client) {
+            if (isDryRun || isJson()) {
+                execute(client, path(name, "replace"), Map.of());
+            } else {
+                out().println(
+                                client.post(path(name, "replace"), Map.of())
+                                        .path("joinToken")
+                                        .asText());
+                out().flush();
+            }
+        }
+    }
+
+    @Command(
             name = "cancel-decommission",
             description = {"Keeps a node that is being decommissioned."})
     public static final class CancelDecommission extends ConsoleCommand {

@@ -4,6 +4,7 @@ import io.waystation.spi.settings.Setting;
 import io.waystation.spi.settings.ValueType.Host;
 import io.waystation.spi.settings.ValueType.Name;
 import io.waystation.spi.settings.ValueType.Networks;
+import io.waystation.spi.settings.ValueType.Whole;
 import io.waystation.spi.settings.ValueType.Words;
 
 import java.util.List;
@@ -18,6 +19,12 @@ final class NodeSettings {
                             new Name(),
                             "node-1",
                             "Name of this node. It must be unique in the cluster."),
+                    Setting.node(
+                            "node.generation",
+                            new Whole(0, 1_000_000),
+                            "0",
+                            "Number of machines that had this node's name before. Replacing a node"
+                                + " sets it, and the cluster then refuses the earlier machines."),
                     Setting.node(
                             "node.zone",
                             new Name(),
