@@ -63,7 +63,7 @@ final class AutomaticTopics {
     void poll() {
         executor.schedule(TICK_NS, this::poll);
         Map<String, TopicRoute> desired = context.routes().automaticTopics();
-        routes.refreshTemplate();
+        routes.refreshDurability();
         boolean isEnabled = context.replica().isMaster() && routes.createsTopics();
         if (!isEnabled) {
             lastSynced = Map.of();

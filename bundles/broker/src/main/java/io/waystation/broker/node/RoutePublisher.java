@@ -30,6 +30,7 @@ public final class RoutePublisher {
     private Term term = Term.NONE;
     private boolean isMaster;
     private boolean offersTemplate;
+    private boolean announcesSynchronous;
     private volatile boolean isPublished;
 
     RoutePublisher(
@@ -112,7 +113,7 @@ public final class RoutePublisher {
         if (offersTemplate) {
             topics.add(template());
         }
-        topics.add(durability.announce(systemTopic(Names.TRACE_TOPIC)));
+        topics.add(traceRoute());
         topics.add(systemTopic(Names.replyTopic(options.cluster())));
         engine.view().topics().forEach(topic -> topics.add(route(topic)));
         registry.publishTopics(options.group(), term, topics);
@@ -186,11 +187,22 @@ public final class RoutePublisher {
         return engine.settings().rules().topics().createsTopics() && !durability.isWeaker();
     }
 
-    /** Updates the template topic if this group has become weaker than another, or no longer is. */
-    void refreshTemplate() {
+    /**
+     * Updates the routes that depend on the replicas and strategies of this and the other groups.
+     */
+    void refreshDurability() {
         if (isMaster && offersTemplate != createsTopics()) {
             rulesChanged();
         }
+        if (isMaster && announcesSynchronous != durability.isSynchronous()) {
+            registry.publishTopics(options.group(), term, List.of(traceRoute()));
+        }
+    }
+
+    private TopicRoute traceRoute() {
+        announcesSynchronous = durability.isSynchronous();
+        TopicSettings stored = engine.view().topic(Names.TRACE_TOPIC);
+        return stored == null ? durability.announce(systemTopic(Names.TRACE_TOPIC)) : route(stored);
     }
 
     /** Updates the template topic after the rules for creating topics have changed. */

@@ -3,6 +3,7 @@ package io.waystation.broker.remoting;
 import io.waystation.broker.group.format.Names;
 import io.waystation.broker.group.lifecycle.ReplicaView;
 import io.waystation.spi.GroupName;
+import io.waystation.spi.replication.GroupOptions;
 import io.waystation.spi.route.RouteRegistry;
 import io.waystation.spi.route.TopicRoute;
 
@@ -23,6 +24,10 @@ public record GroupDurability(BrokerOptions options, ReplicaView replica, RouteR
 
     private static final Set<String> SYNCHRONOUS_STRATEGIES = Set.of("sync", "raft");
 
+    public boolean isSynchronous() {
+        return SYNCHRONOUS_STRATEGIES.contains(strategy());
+    }
+
     public boolean isWeaker() {
         return !weakness().isEmpty();
     }
@@ -39,7 +44,7 @@ public record GroupDurability(BrokerOptions options, ReplicaView replica, RouteR
         if (!others.isEmpty() && options.topology().members().size() == 1) {
             return "ONE_COPY";
         }
-        return strategy().equals("async") && others.stream().anyMatch(this::isSynchronous)
+        return strategy().equals("async") && others.stream().anyMatch(this::announcesSynchronous)
                 ? "ASYNC"
                 : "";
     }
@@ -49,8 +54,7 @@ public record GroupDurability(BrokerOptions options, ReplicaView replica, RouteR
      * publishes. Returns other routes unchanged.
      */
     public TopicRoute announce(TopicRoute route) {
-        if (!route.topic().equals(Names.TRACE_TOPIC)
-                || !SYNCHRONOUS_STRATEGIES.contains(strategy())) {
+        if (!route.topic().equals(Names.TRACE_TOPIC) || !isSynchronous()) {
             return route;
         }
         return new TopicRoute(
@@ -61,12 +65,14 @@ public record GroupDurability(BrokerOptions options, ReplicaView replica, RouteR
                 route.systemFlag());
     }
 
-    private boolean isSynchronous(GroupName group) {
+    private boolean announcesSynchronous(GroupName group) {
         TopicRoute route = routes.queues(Names.TRACE_TOPIC).get(group);
         return route != null && (route.permissions() & SYNCHRONOUS) != 0;
     }
 
     private String strategy() {
-        return replica.strategy(options.strategy());
+        // A change between sync and async is only an option; it is not in the log.
+        return replica.options()
+                .getOrDefault(GroupOptions.STRATEGY, replica.strategy(options.strategy()));
     }
 }
