@@ -11,13 +11,17 @@ import io.waystation.client.Waystation;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
+
+import java.util.List;
 
 /** Tests that the console reduces a topic's queues without hiding its backlog. */
 @Tag("full")
 @Tag("console")
 final class TopicQueuesConsoleTest {
     @Test
-    void drainsQueuesBeforeItRemovesThem() {
+    @CarriesOut(view = "Topic", value = "CHANGE_TOPIC")
+    void drainsQueuesBeforeItRemovesThem(TestInfo test) {
         Browser.assumeInstalled();
         try (ConsoleNode node = ConsoleNode.start();
                 Browser browser = Browser.open(node.url(), "en-US");
@@ -67,6 +71,7 @@ final class TopicQueuesConsoleTest {
 
             browser.click("#choose-groups");
             browser.see("#topic-groups vaadin-checkbox[checked]");
+            AuditRecords.check(test, List.of(node.home()));
         }
     }
 }

@@ -168,7 +168,11 @@ public final class TopicView extends DetailView<TopicView.Data> {
         showNotices(data);
         messages.setText(Formats.number(data.load.messages()));
         rate.setText(Formats.rate(data.load.perSecond()));
-        queueCount.setText(Formats.number(data.queues.size()));
+        // The list also has the removed queues that still hold messages.
+        int current = Math.max(data.settings.readQueues(), data.settings.writeQueues());
+        queueCount.setText(
+                Formats.number(
+                        data.queues.stream().filter(queue -> queue.queue() < current).count()));
         newest.setText(
                 Formats.time(
                         data.queues.stream()
