@@ -1,5 +1,7 @@
 package io.waystation.simulation.accident;
 
+import io.waystation.simulation.embedded.NodeApi;
+
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
@@ -20,6 +22,25 @@ record Deadline(long atNs) {
 
     boolean hasPassed() {
         return System.nanoTime() - atNs > 0;
+    }
+
+    /**
+     * Polls read-only assertions until they hold, and fails with the last violation at the {@link
+     * #LIMIT}.
+     */
+    static void eventually(Runnable assertions) {
+        Deadline deadline = after(LIMIT);
+        while (true) {
+            try {
+                assertions.run();
+                return;
+            } catch (AssertionError | NodeApi.Refused violation) {
+                if (deadline.hasPassed()) {
+                    throw violation;
+                }
+                LockSupport.parkNanos(POLL.toNanos());
+            }
+        }
     }
 
     /** Polls a condition and returns whether it was met before the deadline. */

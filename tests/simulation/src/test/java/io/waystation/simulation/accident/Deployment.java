@@ -1,15 +1,20 @@
 package io.waystation.simulation.accident;
 
+import static org.junit.jupiter.api.Assertions.fail;
+
 import io.waystation.drill.cluster.FreePorts;
 import io.waystation.drill.cluster.SharedLinkKey;
 import io.waystation.drill.cluster.TcpRelay;
 import io.waystation.nameserver.LocalNameServer;
+import io.waystation.simulation.cluster.RawClient;
 import io.waystation.simulation.embedded.EmbeddedNode;
 import io.waystation.simulation.embedded.NodeApi;
 import io.waystation.simulation.embedded.Partitions;
 import io.waystation.spi.site.SiteConfiguration;
+import io.waystation.wire.net.RemotingOptions;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,7 +24,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -35,7 +45,7 @@ final class Deployment implements AutoCloseable {
      * The settings that all nodes share. They keep files small, so that disk images are cheap and a
      * few messages fill a segment or journal.
      */
-    private static final Map<String, String> COMMON_SETTINGS =
+    static final Map<String, String> COMMON_SETTINGS =
             Map.of(
                     "broker.vipChannel", "false",
                     "broker.group", GROUP,
@@ -68,10 +78,12 @@ final class Deployment implements AutoCloseable {
     private final Transcript transcript;
     private final Partitions partitions = new Partitions();
     private final Map<String, LocalNameServer> nameServers = new HashMap<>();
-    private final Map<String, Integer> firstPorts = new HashMap<>();
+    private final Map<String, Integer> firstPorts = new ConcurrentHashMap<>();
     private final Map<String, EmbeddedNode> nodes = new ConcurrentSkipListMap<>();
     private final Map<Link, TcpRelay> relays = new HashMap<>();
     private final Set<Link> partitionedSites = new HashSet<>();
+    private volatile RemotingOptions clientOptions = new RemotingOptions();
+    private Duration elapsed = Duration.ZERO;
 
     /**
      * Creates the nodes without starting them.
@@ -92,24 +104,49 @@ final class Deployment implements AutoCloseable {
         layout.nodes()
                 .forEach(node -> firstPorts.put(node, FreePorts.allocate(Port.values().length)));
         for (String name : layout.nodes()) {
-            nameServers.computeIfAbsent(Layout.siteOf(name), _ -> new LocalNameServer());
+            nameServers.computeIfAbsent(Layout.siteOf(name), this::newNameServer);
             Map<String, String> settings = settings(name, layout.shape() == Layout.Shape.GROWN);
-            if (layout.hasTwoSites()) {
+            if (layout.shape() == Layout.Shape.PAIRED) {
+                settings.put("node.zone", Layout.siteOf(name));
+                settings.put("broker.minInSync", "1");
+            } else if (layout.hasTwoSites()) {
                 settings.putAll(linkSettings(name, linkKey.get()));
             }
-            create(name, settings);
+            create(name, directory.resolve(name), settings);
         }
     }
 
-    private void create(String name, Map<String, String> settings) throws IOException {
+    private LocalNameServer newNameServer(String site) {
+        return layout.isAdministered()
+                ? new LocalNameServer(new BorrowedTls(() -> running(site).stream().map(this::node)))
+                : new LocalNameServer();
+    }
+
+    private void create(String name, Path home, Map<String, String> settings) throws IOException {
         nodes.put(
                 name,
                 new EmbeddedNode(
-                        directory.resolve(name),
+                        home,
                         settings,
                         nameServers.get(Layout.siteOf(name)),
                         partitions,
                         line -> transcript.log(name, line)));
+    }
+
+    /** Creates a standalone node on a new machine, in place of any stopped node of that name. */
+    EmbeddedNode addMachine(String name) throws IOException {
+        firstPorts.put(name, FreePorts.allocate(Port.values().length));
+        Map<String, String> settings = packagedSettings(name);
+        settings.put("node.id", name + idSuffix);
+        // It shares the site's name server, where it must not appear as the group's master.
+        settings.remove("broker.group");
+        create(name, Files.createTempDirectory(directory, name), settings);
+        node(name).setClockOffset(elapsed);
+        return node(name);
+    }
+
+    void remove(String name) throws Exception {
+        nodes.remove(name).stop();
     }
 
     /**
@@ -120,9 +157,9 @@ final class Deployment implements AutoCloseable {
         firstPorts.put(name, FreePorts.allocate(Port.values().length));
         nameServers.computeIfAbsent(Layout.WITNESS, _ -> new LocalNameServer());
         Map<String, String> settings = settings(name, false);
-        settings.put("dr.port", Integer.toString(port(name, Port.LINK)));
+
         settings.put("node.roles", "nameserver");
-        create(name, settings);
+        create(name, directory.resolve(name), settings);
         Optional<String> unused = start(name, Duration.ZERO);
         return route(ANY_SITE, name);
     }
@@ -152,13 +189,20 @@ final class Deployment implements AutoCloseable {
         }
     }
 
-    private Map<String, String> settings(String node, boolean hasJoined) {
+    /** Returns the settings of a new installation, with the ports and file sizes of this test. */
+    Map<String, String> packagedSettings(String node) {
         String nameServer = nameServers.get(Layout.siteOf(node)).endpoint();
         Map<String, String> settings = new HashMap<>(COMMON_SETTINGS);
-        settings.put("node.id", node + idSuffix);
         settings.put("nameserver.port", nameServer.substring(nameServer.indexOf(':') + 1));
         settings.put("broker.port", Integer.toString(port(node, Port.BROKER)));
         settings.put("transport.port", Integer.toString(port(node, Port.TRANSPORT)));
+        settings.put("dr.port", Integer.toString(port(node, Port.LINK)));
+        return settings;
+    }
+
+    private Map<String, String> settings(String node, boolean hasJoined) {
+        Map<String, String> settings = packagedSettings(node);
+        settings.put("node.id", node + idSuffix);
         if (layout.isStandalone() || node.startsWith(Layout.WITNESS)) {
             return settings;
         }
@@ -174,7 +218,7 @@ final class Deployment implements AutoCloseable {
                 settings.put("controller.voters", members.getFirst() + idSuffix);
             }
         }
-        settings.put("nameserver.list", nameServer);
+        settings.put("nameserver.list", nameServers.get(Layout.siteOf(node)).endpoint());
         settings.put("cluster.secret", "secret-of-site-" + Layout.siteOf(node));
         settings.put("broker.strategy", layout.strategy());
         settings.put(
@@ -192,7 +236,7 @@ final class Deployment implements AutoCloseable {
 
     private Map<String, String> linkSettings(String node, SharedLinkKey key) throws IOException {
         Map<String, String> settings = new HashMap<>();
-        settings.put("dr.port", Integer.toString(port(node, Port.LINK)));
+
         settings.put("dr.tls.keystore", key.keyStore().toString());
         settings.put("dr.tls.passwordFile", key.passwordFile().toString());
         if (node.equals(Layout.WITNESS)) {
@@ -240,6 +284,15 @@ final class Deployment implements AutoCloseable {
         return address(port(node, Port.BROKER));
     }
 
+    /** Sets the trust and the keys of later connections. */
+    void secureClients(RemotingOptions options) {
+        clientOptions = options;
+    }
+
+    RawClient connect(String node, int timeoutMs) throws Exception {
+        return new RawClient(brokerAddress(node), timeoutMs, clientOptions);
+    }
+
     EmbeddedNode node(String name) {
         return nodes.get(name);
     }
@@ -253,6 +306,11 @@ final class Deployment implements AutoCloseable {
     NodeApi api(String site) {
         List<String> names = layout.nodes(site);
         return node(running(names).stream().findFirst().orElse(names.getFirst())).api();
+    }
+
+    /** Returns the running nodes of a site, including those that have joined. */
+    List<String> running(String site) {
+        return running(names().stream().filter(name -> name.startsWith(site)).toList());
     }
 
     List<String> running(List<String> names) {
@@ -269,6 +327,31 @@ final class Deployment implements AutoCloseable {
         Optional<String> refusal = node(name).start(brokerDelay);
         refusal.ifPresent(message -> transcript.note(name + " does not start: " + message));
         return refusal;
+    }
+
+    /**
+     * Starts the nodes concurrently, because each waits for its peers. Nodes that join a cluster
+     * start one at a time.
+     */
+    void startAll() throws Exception {
+        List<Callable<Optional<String>>> starts = new ArrayList<>();
+        names().forEach(node -> starts.add(() -> start(node, Duration.ZERO)));
+        int atOnce = layout.shape() == Layout.Shape.GROWN ? 1 : starts.size();
+        try (ExecutorService threads = Executors.newFixedThreadPool(atOnce)) {
+            for (Future<Optional<String>> start : threads.invokeAll(starts)) {
+                start.get().ifPresent(refusal -> fail(refusal));
+            }
+        }
+    }
+
+    /** Stops all nodes without a hand-over, and advances their clocks. */
+    void stopFor(Duration time) throws Exception {
+        elapsed = elapsed.plus(time);
+        nodes.values().forEach(EmbeddedNode::isolate);
+        for (EmbeddedNode node : nodes.values()) {
+            node.stop();
+            node.setClockOffset(elapsed);
+        }
     }
 
     /** Kills nodes at the same instant. */

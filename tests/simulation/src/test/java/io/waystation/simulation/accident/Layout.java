@@ -8,7 +8,7 @@ import java.util.stream.Stream;
  * The topology of the installation under test, which has one broker group.
  *
  * @param strategy the replication strategy; {@code single} uses one standalone node per site, and
- *     the others use three nodes
+ *     the others use a cluster
  */
 record Layout(Shape shape, String strategy) {
     static final String WITNESS = "w";
@@ -22,7 +22,11 @@ record Layout(Shape shape, String strategy) {
          */
         GROWN,
         SITES,
-        WITNESS
+        WITNESS,
+        /** A {@link #CLUSTER} with TLS and access control, for an {@link AdministrationRun}. */
+        SECURED,
+        /** Like {@link #SECURED}, but two sites of one node each that were paired with a token. */
+        PAIRED
     }
 
     static Layout parse(String text) {
@@ -31,7 +35,11 @@ record Layout(Shape shape, String strategy) {
     }
 
     boolean hasTwoSites() {
-        return shape == Shape.SITES || shape == Shape.WITNESS;
+        return shape == Shape.SITES || shape == Shape.WITNESS || shape == Shape.PAIRED;
+    }
+
+    boolean isAdministered() {
+        return shape == Shape.SECURED || shape == Shape.PAIRED;
     }
 
     boolean isStandalone() {
@@ -43,7 +51,9 @@ record Layout(Shape shape, String strategy) {
     }
 
     List<String> nodes(String site) {
-        return IntStream.rangeClosed(1, isStandalone() ? 1 : 3).mapToObj(i -> site + i).toList();
+        return IntStream.rangeClosed(1, isStandalone() || shape == Shape.PAIRED ? 1 : 3)
+                .mapToObj(i -> site + i)
+                .toList();
     }
 
     List<String> brokers() {

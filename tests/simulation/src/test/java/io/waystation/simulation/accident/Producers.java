@@ -6,6 +6,7 @@ import io.waystation.wire.ResponseCode;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
@@ -24,7 +25,7 @@ final class Producers implements AutoCloseable {
 
     private final Deployment deployment;
     private final MessageLedger ledger;
-    private final List<Thread> threads;
+    private final List<Thread> threads = new CopyOnWriteArrayList<>();
     private final AtomicInteger largeMessagesDue = new AtomicInteger();
     private volatile boolean isPaused;
     private volatile boolean isClosed;
@@ -32,10 +33,12 @@ final class Producers implements AutoCloseable {
     Producers(Deployment deployment, MessageLedger ledger) {
         this.deployment = deployment;
         this.ledger = ledger;
-        threads =
-                deployment.layout.brokers().stream()
-                        .map(node -> Thread.ofPlatform().daemon().start(() -> run(node)))
-                        .toList();
+        deployment.layout.brokers().forEach(this::add);
+    }
+
+    /** Starts sending to a node. */
+    void add(String node) {
+        threads.add(Thread.ofPlatform().daemon().start(() -> run(node)));
     }
 
     /** Pauses or resumes the producers, and returns whether they were paused before this call. */
@@ -58,7 +61,7 @@ final class Producers implements AutoCloseable {
         while (!isClosed) {
             try {
                 NodeApi incarnation = deployment.node(node).api();
-                try (RawClient client = new RawClient(deployment.brokerAddress(node), TIMEOUT_MS)) {
+                try (RawClient client = deployment.connect(node, TIMEOUT_MS)) {
                     while (!isClosed) {
                         boolean isSent = !isPaused && send(node, incarnation, client);
                         LockSupport.parkNanos((isSent ? PAUSE : PAUSE_AFTER_ERROR).toNanos());

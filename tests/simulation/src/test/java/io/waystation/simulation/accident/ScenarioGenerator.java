@@ -121,6 +121,9 @@ final class ScenarioGenerator {
     }
 
     static Scenario generate(long seed, int episodes) {
+        if (seed >= AdministrationGenerator.FIRST_SEED) {
+            return AdministrationGenerator.generate(seed, episodes);
+        }
         ScenarioGenerator generator = new ScenarioGenerator(seed);
         for (int i = 0; i < episodes; i++) {
             if (seed >= FIRST_SITE_SEED) {

@@ -104,11 +104,14 @@ final class ScenarioRun implements AutoCloseable {
             case RESTORE -> restore(subject, step.number(1));
             case SWITCH_OVER -> sites.switchOver(subject);
             case FAIL_OVER -> sites.failOver(subject);
-            case SET -> changes.set(subject, step.arguments().subList(1, step.arguments().size()));
+            case SET -> changes.set(subject, step.values());
             case CHANGE -> changes.begin(subject, step.text(1), step.number(2));
             case PAIR -> changes.pair();
             case CONTINUE_ALONE -> changes.continueAlone(subject);
             case RECOVER -> recover(subject.equals("failover"));
+            default ->
+                    throw new IllegalArgumentException(
+                            "'" + step + "' needs the layout SECURED or PAIRED");
         }
     }
 

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -42,10 +43,8 @@ final class ScenarioRunner implements AutoCloseable {
         System.out.println(name + " = " + scenario);
         String idSuffix = "-" + RUNS.incrementAndGet();
         try (Deployment deployment =
-                        new Deployment(
-                                scenario.layout(), homes, idSuffix, this::linkKey, transcript);
-                ScenarioRun run = new ScenarioRun(deployment, volume, transcript)) {
-            run.run(scenario.steps());
+                new Deployment(scenario.layout(), homes, idSuffix, this::linkKey, transcript)) {
+            execute(scenario.steps(), deployment, volume, transcript);
             Files.deleteIfExists(log);
         } catch (Throwable e) {
             transcript.note("FAILED: %s in '%s'".formatted(e, scenario));
@@ -63,6 +62,20 @@ final class ScenarioRunner implements AutoCloseable {
             Files.write(log, transcript.eventsAndLogs());
         }
         return transcript.events();
+    }
+
+    private static void execute(
+            List<Step> steps, Deployment deployment, Path volume, Transcript transcript)
+            throws Throwable {
+        if (deployment.layout.isAdministered()) {
+            try (AdministrationRun run = new AdministrationRun(deployment, transcript)) {
+                run.run(steps);
+            }
+        } else {
+            try (ScenarioRun run = new ScenarioRun(deployment, volume, transcript)) {
+                run.run(steps);
+            }
+        }
     }
 
     private synchronized SharedLinkKey linkKey() {

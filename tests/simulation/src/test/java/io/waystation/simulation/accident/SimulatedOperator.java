@@ -10,16 +10,11 @@ import io.waystation.simulation.embedded.NodeApi;
 
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -76,7 +71,7 @@ final class SimulatedOperator {
     }
 
     void install() throws Exception {
-        startNewNodes();
+        deployment.startAll();
         Deadline deadline = Deadline.after(Deadline.LIMIT);
         boolean isRepaired = layout.shape() != Layout.Shape.GROWN || deadline.await(this::repair);
         if (!isRepaired || !awaitHealthy(deadline)) {
@@ -84,21 +79,6 @@ final class SimulatedOperator {
         }
         if (layout.isStandalone() && !backUp(layout.brokers().getFirst(), firstBackup)) {
             fail("The first backup failed");
-        }
-    }
-
-    /**
-     * Starts the nodes concurrently, because each waits for its peers. Nodes that join a cluster
-     * start one at a time.
-     */
-    private void startNewNodes() throws Exception {
-        List<Callable<Optional<String>>> starts = new ArrayList<>();
-        layout.nodes().forEach(node -> starts.add(() -> deployment.start(node, Duration.ZERO)));
-        int atOnce = layout.shape() == Layout.Shape.GROWN ? 1 : starts.size();
-        try (ExecutorService threads = Executors.newFixedThreadPool(atOnce)) {
-            for (Future<Optional<String>> start : threads.invokeAll(starts)) {
-                start.get().ifPresent(refusal -> fail(refusal));
-            }
         }
     }
 

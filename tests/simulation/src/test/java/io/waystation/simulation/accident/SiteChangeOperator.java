@@ -22,7 +22,6 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /**
  * The part of the {@link SimulatedOperator} that changes, separates and pairs the sites. It reads a
@@ -79,12 +78,7 @@ final class SiteChangeOperator implements AutoCloseable {
         return hasDroppedWitness;
     }
 
-    /** Applies settings that are given as {@code KEY=VALUE}. */
-    void set(String site, List<String> settings) {
-        Map<String, String> values =
-                settings.stream()
-                        .map(setting -> setting.split("=", 2))
-                        .collect(Collectors.toMap(parts -> parts[0], parts -> parts[1]));
+    void set(String site, Map<String, String> values) {
         Optional<JsonNode> result = post(site, "/dr/settings", Map.of("values", values));
         if (values.containsKey("mode")) {
             mode = values.get("mode");

@@ -140,7 +140,7 @@ final class SiteOperator {
         return changes.findProblem();
     }
 
-    private static boolean isHealthy(JsonNode link) {
+    static boolean isHealthy(JsonNode link) {
         return link.path("state").asText().equals("mirroring")
                 && link.path("detail").asText().isEmpty()
                 && link.path("modeInForce").equals(link.path("mode"))

@@ -2,6 +2,8 @@ package io.waystation.simulation.accident;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** One step of a {@link Scenario}, written as in {@code roll-back n1 0}. */
@@ -94,7 +96,48 @@ record Step(Kind kind, List<String> arguments) {
          * operator repair the cluster, and checks for message loss. With {@code failover}, the
          * operator resolves blocked mirroring by a site failover.
          */
-        RECOVER;
+        RECOVER,
+        /**
+         * {@code choose SITE|NODE KEY=VALUE...}: changes each {@link Rule} with its command, and
+         * restarts the nodes that ask for it.
+         */
+        CHOOSE,
+        /**
+         * {@code edit NODE KEY=VALUE...}: edits the node's settings file by hand, and restarts it.
+         */
+        EDIT,
+        /** {@code user SITE NAME}: creates the client user, or removes it if it exists. */
+        USER,
+        /**
+         * {@code days NUMBER}: lets the days pass while all nodes are down, and confirms the clock.
+         */
+        DAYS,
+        /** {@code hand-over NODE}: makes the node the master at its site. */
+        HAND_OVER,
+        /** {@code join NODE}: joins a new node, and gives it a replica. */
+        JOIN,
+        /** {@code decommission NODE}: removes the node from its cluster. */
+        DECOMMISSION,
+        /** {@code replace NODE}: joins a new machine under the name of a node that is down. */
+        REPLACE,
+        /** {@code copy-etc NODE}: keeps a copy of the node's {@code etc}. */
+        COPY_ETC,
+        /** {@code old-etc NODE}: restarts the node with that copy. */
+        OLD_ETC,
+        /**
+         * {@code lose-etc NODE file|rejoin}: starts the node with the {@code etc} of a new
+         * installation. Then puts only its settings file back, or runs {@code node rejoin}.
+         */
+        LOSE_ETC,
+        /** {@code lose-site}: stops the primary site, and fails over. */
+        LOSE_SITE,
+        /** {@code start-all}: starts the nodes that are down. */
+        START_ALL,
+        /**
+         * {@code rehearse KEY=VALUE...}: unpairs the sites. Then changes the rules, the client
+         * users and the administrator's password at the former mirror.
+         */
+        REHEARSE;
 
         String word() {
             return name().toLowerCase(Locale.ROOT).replace('_', '-');
@@ -116,6 +159,14 @@ record Step(Kind kind, List<String> arguments) {
 
     String text(int index) {
         return arguments.get(index);
+    }
+
+    /** Returns the arguments of the form {@code KEY=VALUE}. */
+    Map<String, String> values() {
+        return arguments.stream()
+                .map(argument -> argument.split("=", 2))
+                .filter(parts -> parts.length == 2)
+                .collect(Collectors.toMap(parts -> parts[0], parts -> parts[1]));
     }
 
     int number(int index) {

@@ -49,8 +49,7 @@ public final class RawClient implements AutoCloseable {
                     ResponseCode.PULL_RETRY_IMMEDIATELY);
 
     private final IoThreads threads = new IoThreads("raw-client", 1);
-    private final RemotingClient client =
-            new RemotingClient(threads, (channel, request) -> {}, new RemotingOptions());
+    private final RemotingClient client;
     private final RemotingChannel channel;
     private final int timeoutMs;
 
@@ -59,6 +58,11 @@ public final class RawClient implements AutoCloseable {
     }
 
     public RawClient(String endpoint, int timeoutMs) throws Exception {
+        this(endpoint, timeoutMs, new RemotingOptions());
+    }
+
+    public RawClient(String endpoint, int timeoutMs, RemotingOptions options) throws Exception {
+        client = new RemotingClient(threads, (_, _) -> {}, options);
         this.timeoutMs = timeoutMs;
         int colon = endpoint.lastIndexOf(':');
         try {
@@ -214,7 +218,7 @@ public final class RawClient implements AutoCloseable {
     }
 
     /** Makes a master apply its retention policy now. */
-    void applyRetention() throws Exception {
+    public void applyRetention() throws Exception {
         call(RemotingCommand.request(RequestCode.DELETE_EXPIRED_COMMITLOG)).release();
     }
 

@@ -1,0 +1,59 @@
+package io.waystation.simulation.accident;
+
+import io.waystation.simulation.embedded.EmbeddedNode;
+import io.waystation.spi.tls.NodeTls;
+import io.waystation.spi.tls.TlsAdmin;
+import io.waystation.spi.tls.TlsFiles;
+import io.waystation.spi.tls.TlsIdentity;
+import io.waystation.spi.transport.NodeTransport;
+
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+import javax.net.ssl.SSLContext;
+
+/**
+ * Lets a site's shared name server present the certificate of one of its running nodes. It also
+ * accepts plaintext, from nodes that have yet to join.
+ */
+record BorrowedTls(Supplier<Stream<EmbeddedNode>> running) implements NodeTls {
+    private NodeTls lender() {
+        return running.get()
+                .flatMap(node -> node.service(NodeTransport.class).stream())
+                .map(NodeTransport::tls)
+                .filter(NodeTls::isEnabled)
+                .findFirst()
+                .orElse(NodeTls.disabled());
+    }
+
+    @Override
+    public boolean isEnabled() {
+        return lender().isEnabled();
+    }
+
+    @Override
+    public boolean isEnforced() {
+        return false;
+    }
+
+    @Override
+    public SSLContext context() {
+        return lender().context();
+    }
+
+    @Override
+    public Optional<TlsIdentity> identity() {
+        return lender().identity();
+    }
+
+    @Override
+    public Supplier<TlsFiles.Content> watch(String setting, TlsFiles files) {
+        return lender().watch(setting, files);
+    }
+
+    @Override
+    public TlsAdmin admin() {
+        return lender().admin();
+    }
+}
