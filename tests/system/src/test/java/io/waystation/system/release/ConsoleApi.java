@@ -105,6 +105,13 @@ public final class ConsoleApi implements AutoCloseable {
                                         ThreeNodes.JSON.writeValueAsString(body))));
     }
 
+    JsonNode upload(String path, byte[] file) throws IOException, InterruptedException {
+        return send(
+                request(path)
+                        .header("Content-Type", "application/octet-stream")
+                        .POST(HttpRequest.BodyPublishers.ofByteArray(file)));
+    }
+
     JsonNode delete(String path) throws IOException, InterruptedException {
         return send(request(path).DELETE());
     }

@@ -221,6 +221,19 @@ final class Deployment implements AutoCloseable {
         cluster.start(TIMEOUT);
     }
 
+    /** Sets the mode {@code sync}, and waits until the link works in it. */
+    void makeLinkSynchronous() throws IOException, InterruptedException {
+        run("dr", "set", "mode=sync");
+        awaitSynchronousLink();
+    }
+
+    void awaitSynchronousLink() {
+        eventually()
+                .until(
+                        () -> ThreeNodes.JSON.readTree(run("dr", "status", "--json")),
+                        links -> links.findPath("modeInForce").asText().equals("sync"));
+    }
+
     /** Makes a site the primary, and waits until the other one mirrors it. */
     void switchOver(String site) throws IOException, InterruptedException {
         awaitMirroring();
@@ -254,6 +267,10 @@ final class Deployment implements AutoCloseable {
         }
         Files.writeString(directory.resolve(Fixture.AUTHORITY), query("tls", "ca"));
         cluster.awaitInSync(TIMEOUT);
+    }
+
+    boolean enforcesTls() {
+        return Files.exists(directory.resolve(Fixture.AUTHORITY));
     }
 
     void assertNothingWasUndecodable() throws IOException {

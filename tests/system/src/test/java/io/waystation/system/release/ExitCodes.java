@@ -49,6 +49,15 @@ final class ExitCodes {
                     "backup create --group missing --to missing",
                     "backup node-settings missing");
 
+    private static final List<String> RUNNING_AT_LEVEL_THREE =
+            List.of(
+                    "secrets status",
+                    "quota list",
+                    "jms put-policy >.A deliveriesMax=1",
+                    "settings set broker.retention.hours=7d --dry-run",
+                    "settings set no.such=1",
+                    "node reset --yes");
+
     private ExitCodes() {}
 
     static Path golden(Released release) {
@@ -68,6 +77,9 @@ final class ExitCodes {
         List<String> running = new ArrayList<>(RUNNING);
         if (commands.hasLevelTwo()) {
             running.addAll(RUNNING_AT_LEVEL_TWO);
+        }
+        if (commands.hasLevelThree()) {
+            running.addAll(RUNNING_AT_LEVEL_THREE);
         }
         for (String command : running) {
             lines.add(

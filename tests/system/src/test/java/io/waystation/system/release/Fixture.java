@@ -41,15 +41,19 @@ record Fixture(Released release, String name) {
     static final String AUTHORITY = "ca.pem";
 
     static final String BACKUP = "backup";
+    static final String CLUSTER_BACKUPS = "cluster-backups";
     private static final String EXPECTED = "expected.json";
 
     /**
-     * Matches the files to archive. Omits the OSGi cache, the process id, the disk reserve and
-     * preallocated empty journal files.
+     * Matches the files to archive. Omits the OSGi cache, the process id, the disk reserve,
+     * preallocated empty journal files, and the files in {@code etc} that the test or the
+     * installation provides.
      */
     private static final Pattern STORED =
             Pattern.compile(
-                    "expected.json|ca.pem|backup/.*|[nab][0-9]/data/(?!container/|emergency-reserve|node.state|.*/spare-).*");
+                    "expected.json|ca.pem|backup/.*|cluster-backups/.*|[nab][0-9]/plugins/.*"
+                        + "|[nab][0-9]/etc/(?!waystation.properties$|jvm.options|logback.xml).*"
+                        + "|[nab][0-9]/data/(?!container/|emergency-reserve|node.state|.*/spare-).*");
 
     /**
      * The expected content of a fixture.
@@ -63,6 +67,11 @@ record Fixture(Released release, String name) {
         return name.equals(SITES)
                 ? Deployment.ofTwoSites(program, "raft", directory)
                 : new Deployment(program, name, 1, directory);
+    }
+
+    /** Returns whether the nodes have the {@link EchoPlugin} and have taken a cluster backup. */
+    boolean hasPluginAndClusterBackup() {
+        return release.hasLevelThree() && name.equals("sync");
     }
 
     /** Returns the golden file with the release's {@link OutputShapes} for this fixture. */
@@ -134,7 +143,7 @@ record Fixture(Released release, String name) {
         try (ConsoleApi api = nodes.api();
                 Waystation client = nodes.connect()) {
             api.signIn();
-            if (name.equals("sync")) {
+            if (name.equals("sync") && !release.hasLevelThree()) {
                 // If all replicas have been moved to another disk, only an operator can elect a
                 // master, so request an unclean election. Retry until there is a master, because
                 // the request can race with an automatic election.
@@ -163,10 +172,19 @@ record Fixture(Released release, String name) {
                 // Switch over, so that the data is verified at the site that received it by
                 // mirroring.
                 nodes.switchOver("b");
+                if (release.hasLevelThree()) {
+                    nodes.awaitSynchronousLink();
+                }
             }
             expected.data().verify(client);
             if (release.hasLevelTwo()) {
                 new JmsData(nodes, nodes.release(), "").verify(api);
+            }
+            if (release.hasLevelThree()) {
+                new LevelThreeData(nodes, nodes.release()).verify(api);
+            }
+            if (hasPluginAndClusterBackup()) {
+                EchoPlugin.verify(nodes, api);
             }
         }
     }

@@ -34,24 +34,45 @@ final class JavaApi {
      * compiled against.
      */
     static List<String> modules(Released release) {
-        return release.hasLevelTwo()
-                ? List.of("spi", "client", "wire", "jms-javax", "jms-jakarta")
-                : List.of("spi", "client", "wire");
+        List<String> modules = new ArrayList<>(List.of("spi", "client", "wire"));
+        if (release.hasLevelTwo()) {
+            modules.addAll(List.of("jms-javax", "jms-jakarta"));
+        }
+        if (release.hasLevelThree()) {
+            modules.addAll(
+                    List.of(
+                            "openmessaging",
+                            "ra-javax",
+                            "ra-jakarta",
+                            "spring-boot-starter",
+                            "spring-boot3-starter"));
+        }
+        return modules;
     }
 
     static Set<String> describe(Release release, String module)
             throws IOException, ReflectiveOperationException {
-        // For the JMS modules, include only the top-level package. Applications use the other
-        // classes only through the standard JMS interfaces.
-        String classes =
-                module.startsWith("jms-")
-                        ? "io/waystation/jms/[^-/]+\\.class"
-                        : "io/waystation/[^-]+\\.class";
+        return switch (module) {
+            case "ra-javax", "ra-jakarta" -> ConfiguredNames.ofAdapter(release.jar(module));
+            case "spring-boot-starter", "spring-boot3-starter" ->
+                    ConfiguredNames.ofStarter(release.jar(module));
+            // Applications use the other classes of these jars only through standard interfaces.
+            case "jms-javax", "jms-jakarta" ->
+                    describe(release, module, "io/waystation/jms/[^-/]+");
+            // TransactionHelper cannot be loaded without Spring.
+            case "openmessaging" ->
+                    describe(release, module, "[^-]+/sofamq/(?!.*TransactionHelper)[^-]+");
+            default -> describe(release, module, "io/waystation/[^-]+");
+        };
+    }
+
+    private static Set<String> describe(Release release, String module, String classes)
+            throws IOException, ReflectiveOperationException {
         Set<String> lines = new TreeSet<>();
         try (URLClassLoader loader = release.classLoader(module);
                 JarFile jar = new JarFile(release.jar(module).toFile())) {
             for (JarEntry entry : Collections.list(jar.entries())) {
-                if (entry.getName().matches(classes)) {
+                if (entry.getName().matches(classes + "\\.class")) {
                     Class<?> type =
                             loader.loadClass(
                                     entry.getName().replace(".class", "").replace('/', '.'));
@@ -130,7 +151,7 @@ final class JavaApi {
     private static boolean isApi(Member member) {
         return (member.getModifiers() & (Modifier.PUBLIC | Modifier.PROTECTED)) != 0
                 && !member.isSynthetic()
-                && member.getDeclaringClass().getName().startsWith("io.waystation.")
+                && member.getDeclaringClass().getName().matches(".*\\.(waystation|sofamq)\\..*")
                 && !List.of("equals", "hashCode", "toString").contains(member.getName());
     }
 

@@ -84,6 +84,24 @@ final class OutputShapes {
                     "/jms/transactions");
     private static final List<String> LEVEL_TWO_COMMANDS =
             List.of("backup list", "jms list", "jms subscriptions", "jms transactions");
+    private static final List<String> LEVEL_THREE_PATHS =
+            List.of(
+                    "/secrets",
+                    "/quotas",
+                    "/key-rotations",
+                    "/client-certificates",
+                    "/jms/policies",
+                    "/jms/queues/KEPT/settings",
+                    "/cluster-backups",
+                    "/restore",
+                    "/cluster-plugins",
+                    "/protocol-ports",
+                    "/node-settings",
+                    "/quarantine-overview",
+                    "/groups/Billing/lag",
+                    "/topics/Orders/groups");
+    private static final List<String> LEVEL_THREE_COMMANDS =
+            List.of("quota list", "jms policies", "backup history", "plugin list", "settings show");
     private static final String SEND = "send Orders text";
     private static final Pattern METRIC = Pattern.compile("(waystation_\\w+)(\\{.*})? .*");
     private static final Pattern LABEL = Pattern.compile("(\\w+)=\"");
@@ -106,11 +124,28 @@ final class OutputShapes {
         if (fixture.name().equals(Fixture.SITES)) {
             addRequests(nodes, List.of("/dr", "/dr/nodes"));
             addTable(nodes, "dr status");
+            if (fixture.release().hasLevelThree()) {
+                addRequests(nodes, List.of("/dr/settings", "/dr/progress", "/dr/unpair"));
+            }
         } else {
             addLevelOne(nodes, withWrites);
             if (fixture.release().hasLevelTwo()) {
                 addRequests(nodes, select(nodes, LEVEL_TWO_PATHS, List.of("/topology")));
                 for (String command : LEVEL_TWO_COMMANDS) {
+                    addTable(nodes, command);
+                }
+            }
+            if (fixture.release().hasLevelThree()) {
+                addRequests(
+                        nodes,
+                        select(
+                                nodes,
+                                LEVEL_THREE_PATHS,
+                                List.of(
+                                        "/configuration/groups",
+                                        "/zones",
+                                        "/replication-strategies")));
+                for (String command : LEVEL_THREE_COMMANDS) {
                     addTable(nodes, command);
                 }
             }

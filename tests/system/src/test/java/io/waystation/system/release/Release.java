@@ -120,8 +120,9 @@ record Release(Path tree) {
         return output;
     }
 
+    /** Returns the jar of a module, or the archive of a resource adapter. */
     Path jar(String module) throws IOException {
-        return jars(module.startsWith("jms-") ? "clients" : "lib").stream()
+        return Stream.concat(jars("lib").stream(), jars("clients").stream())
                 .filter(jar -> jar.toFile().getName().startsWith("waystation-" + module + "-"))
                 .findFirst()
                 .orElseThrow();
@@ -129,16 +130,19 @@ record Release(Path tree) {
 
     /** Returns the jar of the {@code javax} or the {@code jakarta} JMS API. */
     static Path jmsApi(String flavour) {
+        return jarOf(flavour + ".jms.Message");
+    }
+
+    private static Path jarOf(String className) {
         try {
             return Path.of(
-                    Class.forName(flavour + ".jms.Message")
+                    Class.forName(className)
                             .getProtectionDomain()
                             .getCodeSource()
                             .getLocation()
                             .toURI());
         } catch (ClassNotFoundException | URISyntaxException e) {
-            throw new IllegalStateException(
-                    "The " + flavour + " JMS API is not on the class path", e);
+            throw new IllegalStateException(className + " is not on the class path", e);
         }
     }
 
@@ -148,18 +152,24 @@ record Release(Path tree) {
      */
     URLClassLoader classLoader(String module) throws IOException {
         List<URL> urls = new ArrayList<>();
-        for (Path jar :
-                module.startsWith("jms-")
-                        ? List.of(jar(module), jmsApi(module.substring("jms-".length())))
-                        : jars("lib")) {
+        for (Path jar : classPath(module)) {
             urls.add(jar.toUri().toURL());
         }
         return new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
     }
 
-    private List<Path> jars(String directory) throws IOException {
+    private List<Path> classPath(String module) throws IOException {
+        return switch (module) {
+            case "jms-javax", "jms-jakarta" ->
+                    List.of(jar(module), jmsApi(module.substring("jms-".length())));
+            case "openmessaging" -> List.of(jar(module), jarOf("io.openmessaging.api.Message"));
+            default -> jars("lib");
+        };
+    }
+
+    List<Path> jars(String directory) throws IOException {
         try (Stream<Path> files = Files.list(tree.resolve(directory))) {
-            return files.filter(file -> file.toString().endsWith(".jar")).toList();
+            return files.filter(file -> file.toString().matches(".*\\.[jr]ar")).toList();
         }
     }
 }

@@ -33,8 +33,8 @@ import java.util.TreeSet;
 @EnabledIfSystemProperty(named = "waystation.record", matches = "true")
 final class ReleaseRecorder {
 
-    private static final Released RELEASE = Released.SECOND;
-    private static final Duration DELAY = Duration.ofSeconds(30);
+    private static final Released RELEASE = Released.THIRD;
+    private static final Duration DELAY = Duration.ofSeconds(45);
     private static final int UNCOMMITTED_SEND_MS = 400;
 
     @Test
@@ -121,12 +121,13 @@ final class ReleaseRecorder {
             if (fixture.name().equals(Fixture.SITES)) {
                 nodes.switchOver("b");
                 nodes.switchOver("a");
+                nodes.makeLinkSynchronous();
             } else {
                 api.post("/access-control", Map.of("on", true));
                 nodes.reopen();
             }
             if (!nodes.isStandalone()) {
-                nodes.awaitStable(Deployment.FIRST);
+                nodes.awaitStable(nodes.nodes().getFirst());
                 nodes.run("config", "set", "group.g1.inSyncLagMs=2000", "group.g1.minZones=1");
                 paths.add("/configuration/history");
             }
@@ -139,14 +140,21 @@ final class ReleaseRecorder {
             for (JsonNode tail : api.get("/quarantine")) {
                 paths.add("/quarantine/" + tail.path("id").asText() + "/messages?from=0");
             }
-            paths.addAll(List.of("/audit", "/jms/queues/KEPT/messages"));
+            paths.addAll(List.of("/audit", "/jms/policies", "/jms/queues/KEPT/messages"));
             nodes.awaitWritable();
             nodes.run("group", "create", "Billing");
             if (api.get("/settings").has("JMS_LINK_ROLE")) {
                 api.post("/settings", Map.of("JMS_LINK_ROLE", "operator"));
             }
             new JmsData(nodes, nodes.release(), "").write(api);
+            new LevelThreeData(nodes, nodes.release()).write(api);
+            if (fixture.hasPluginAndClusterBackup()) {
+                EchoPlugin.install(nodes, api);
+            }
             SampleData data = SampleData.write(client, "", DELAY);
+            if (fixture.hasPluginAndClusterBackup()) {
+                responses.put("/cluster-backups", backUpCluster(nodes, api));
+            }
             if (List.of("single", "raft").contains(fixture.name())) {
                 nodes.run("backup", "create", "--to=" + nodes.directory().resolve(Fixture.BACKUP));
             }
@@ -157,6 +165,27 @@ final class ReleaseRecorder {
             responses.put("/cluster", fields(api.get("/cluster"), "featureLevel", "clusterId"));
             return new Fixture.Expected(data, responses);
         }
+    }
+
+    /** Takes an encrypted cluster backup, and returns the schedule and the history. */
+    private static JsonNode backUpCluster(Deployment nodes, ConsoleApi api) throws Exception {
+        Path target = Files.createDirectory(nodes.directory().resolve(Fixture.CLUSTER_BACKUPS));
+        api.put(
+                "/cluster-backups/schedule",
+                Map.of(
+                        "location",
+                        target.toString(),
+                        "intervalMinutes",
+                        0,
+                        "passphrase",
+                        LevelThreeData.PASSPHRASE));
+        api.post("/cluster-backups", Map.of());
+        JsonNode status =
+                Deployment.eventually()
+                        .until(
+                                () -> api.get("/cluster-backups"),
+                                backups -> backups.at("/runs/0/state").asText().equals("DONE"));
+        return fields(status, "schedule", "runs");
     }
 
     private static JsonNode fields(JsonNode object, String... names) {

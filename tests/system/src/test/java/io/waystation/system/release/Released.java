@@ -9,7 +9,8 @@ import java.nio.file.Path;
 /** The earlier releases with which the current build must stay compatible. */
 enum Released {
     FIRST("fe3234f", 1),
-    SECOND("fe6c2e70", 2);
+    SECOND("fe6c2e70", 2),
+    THIRD("88fe64c6", 3);
 
     private final String commit;
     private final int level;
@@ -30,6 +31,11 @@ enum Released {
      */
     boolean hasLevelTwo() {
         return level >= FeatureLevel.V2.number();
+    }
+
+    /** Returns whether the release supports feature level 3, and thus {@link LevelThreeData}. */
+    boolean hasLevelThree() {
+        return level >= FeatureLevel.V3.number();
     }
 
     /** Returns the directory of the fixtures and baselines that the release wrote. */

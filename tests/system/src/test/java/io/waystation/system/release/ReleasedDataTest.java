@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 
 import io.waystation.client.Waystation;
 import io.waystation.spi.cluster.FeatureLevel;
+import io.waystation.system.server.CommandLine;
 import io.waystation.system.server.ServerKind;
 
 import org.junit.jupiter.api.Tag;
@@ -52,6 +53,8 @@ final class ReleasedDataTest {
     }
 
     @Test
+    @Tag("full")
+    @Tag("upgrade")
     void standaloneHomeOfTheSecondRelease() throws Exception {
         opensAndFinalizes(new Fixture(Released.SECOND, "single"));
     }
@@ -74,16 +77,7 @@ final class ReleasedDataTest {
     @Tag("full")
     @Tag("upgrade")
     void linkedSitesOfTheSecondRelease() throws Exception {
-        Fixture fixture = new Fixture(Released.SECOND, Fixture.SITES);
-        try (Deployment nodes = deploy(fixture)) {
-            fixture.openAndVerify(nodes);
-            assertSameOutput(fixture, nodes);
-            // openAndVerify() switched the primary to site b. Site a is now the mirror, and the
-            // mirror must be finalized first.
-            nodes.finalizeUpgrade("a1");
-            nodes.finalizeUpgrade("b1");
-            nodes.switchOver("a");
-        }
+        opensAndFinalizesSites(new Fixture(Released.SECOND, Fixture.SITES));
     }
 
     @Test
@@ -98,6 +92,90 @@ final class ReleasedDataTest {
     @Tag("upgrade")
     void clusterBackupOfTheSecondRelease(@TempDir Path unpacked) throws Exception {
         restoresBackup(new Fixture(Released.SECOND, "raft"), unpacked);
+    }
+
+    @Test
+    void standaloneHomeOfTheThirdRelease() throws Exception {
+        opensAndFinalizes(new Fixture(Released.THIRD, "single"));
+    }
+
+    @Test
+    @Tag("full")
+    @Tag("upgrade")
+    void raftClusterWithTlsOfTheThirdRelease() throws Exception {
+        opensAndFinalizes(new Fixture(Released.THIRD, "raft"));
+    }
+
+    @Test
+    @Tag("full")
+    @Tag("upgrade")
+    void syncClusterWithPluginOfTheThirdRelease() throws Exception {
+        opensAndFinalizes(new Fixture(Released.THIRD, "sync"));
+    }
+
+    @Test
+    @Tag("full")
+    @Tag("upgrade")
+    void synchronousSitesOfTheThirdRelease() throws Exception {
+        opensAndFinalizesSites(new Fixture(Released.THIRD, Fixture.SITES));
+    }
+
+    @Test
+    @Tag("full")
+    @Tag("upgrade")
+    void standaloneBackupOfTheThirdRelease(@TempDir Path unpacked) throws Exception {
+        restoresBackup(new Fixture(Released.THIRD, "single"), unpacked);
+    }
+
+    @Test
+    @Tag("full")
+    @Tag("upgrade")
+    void encryptedClusterBackupOfTheThirdRelease(@TempDir Path unpacked) throws Exception {
+        Fixture fixture = new Fixture(Released.THIRD, "sync");
+        SampleData data = fixture.unpack(unpacked).data();
+        Path passphrase =
+                Files.writeString(unpacked.resolve("passphrase"), LevelThreeData.PASSPHRASE);
+        try (Deployment nodes = deploy(fixture);
+                ConsoleApi api = nodes.api();
+                Waystation client = nodes.connect()) {
+            nodes.start();
+            api.createUsers();
+            nodes.awaitStable(Deployment.FIRST);
+            CommandLine.Outcome restore =
+                    CommandLine.run(
+                            Map.of("WAYSTATION_PASSWORD", ConsoleApi.SECRET),
+                            "",
+                            "cluster",
+                            "restore",
+                            "--target=" + unpacked.resolve(Fixture.CLUSTER_BACKUPS),
+                            "--passphrase-file=" + passphrase,
+                            "--yes",
+                            "--user=" + ConsoleApi.USER,
+                            "--home=" + nodes.cluster().home(Deployment.FIRST));
+            assertEquals(0, restore.code(), restore::toString);
+            Deployment.eventually()
+                    .until(
+                            () ->
+                                    nodes.run("cluster", "restore", "--status", "--json")
+                                            .contains("DONE"));
+
+            data.verify(client);
+            api.signIn();
+            new JmsData(nodes, Release.CURRENT, "").verify(api);
+            new LevelThreeData(nodes, Release.CURRENT).verifyBackedUp(api);
+        }
+    }
+
+    private static void opensAndFinalizesSites(Fixture fixture) throws Exception {
+        try (Deployment nodes = deploy(fixture)) {
+            fixture.openAndVerify(nodes);
+            assertSameOutput(fixture, nodes);
+            // openAndVerify() switched the primary to site b. Site a is now the mirror, and the
+            // mirror must be finalized first.
+            nodes.finalizeUpgrade("a1");
+            nodes.finalizeUpgrade("b1");
+            nodes.switchOver("a");
+        }
     }
 
     private static void restoresBackup(Fixture fixture, Path unpacked) throws Exception {
@@ -115,6 +193,9 @@ final class ReleasedDataTest {
             if (fixture.release().hasLevelTwo()) {
                 api.signIn();
                 new JmsData(nodes, Release.CURRENT, "").verify(api);
+            }
+            if (fixture.release().hasLevelThree()) {
+                new LevelThreeData(nodes, Release.CURRENT).verifyBackedUp(api);
             }
             if (nodes.isStandalone()) {
                 assertEquals(
@@ -155,7 +236,7 @@ final class ReleasedDataTest {
                 ConsoleApi api = nodes.api()) {
             fixture.openAndVerify(nodes);
             assertSameOutput(fixture, nodes);
-            if (fixture.equals(new Fixture(Released.SECOND, "raft"))) {
+            if (fixture.release().hasLevelTwo() && fixture.name().equals("raft")) {
                 assertDeletedGroupIsRemembered(nodes);
             }
 

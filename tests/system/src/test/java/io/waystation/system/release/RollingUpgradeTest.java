@@ -58,6 +58,21 @@ final class RollingUpgradeTest {
         roll(Released.SECOND, "single", 1);
     }
 
+    @Test
+    void syncFromTheThirdRelease() throws Exception {
+        roll(Released.THIRD, "sync", 3);
+    }
+
+    @Test
+    void raftWithTlsFromTheThirdRelease() throws Exception {
+        roll(Released.THIRD, "raft", 1);
+    }
+
+    @Test
+    void standaloneFromTheThirdRelease() throws Exception {
+        roll(Released.THIRD, "single", 1);
+    }
+
     private static void roll(Released from, String strategy, int groups) throws Exception {
         try (Deployment nodes =
                         new Deployment(
@@ -84,6 +99,7 @@ final class RollingUpgradeTest {
                 load.awaitMore();
                 load.check();
             }
+            verifyLevelThree(from, nodes, api);
             for (ClusterPlan.Group group : nodes.cluster().plan().placement()) {
                 nodes.cluster().awaitSameState(group.name(), Deployment.TIMEOUT);
             }
@@ -111,6 +127,9 @@ final class RollingUpgradeTest {
             } else {
                 api.createUsers();
             }
+            if (from.hasLevelThree()) {
+                new LevelThreeData(nodes, previous).write(api);
+            }
             SampleData fromNew = SampleData.write(client, "New", DELAY);
 
             installEverywhere(nodes, previous, load);
@@ -120,8 +139,17 @@ final class RollingUpgradeTest {
             if (from.hasLevelTwo()) {
                 jms.verify(api);
             }
+            verifyLevelThree(from, nodes, api);
 
             installEverywhere(nodes, Release.CURRENT, load);
+        }
+    }
+
+    private static void verifyLevelThree(Released from, Deployment nodes, ConsoleApi api)
+            throws Exception {
+        if (from.hasLevelThree()) {
+            api.signIn();
+            new LevelThreeData(nodes, from.installed()).verify(api);
         }
     }
 

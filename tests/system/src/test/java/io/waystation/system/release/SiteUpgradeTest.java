@@ -14,7 +14,7 @@ import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import java.time.Duration;
 
 /**
- * Upgrades two linked sites from {@link Released#SECOND} and finalizes the upgrade while a producer
+ * Upgrades two linked sites from an earlier release and finalizes the upgrade while a producer
  * sends. The test covers both mixed configurations: a new primary with an old mirror, and an old
  * primary with a new mirror. No send may fail and no message may be lost.
  */
@@ -25,13 +25,25 @@ final class SiteUpgradeTest {
 
     @Test
     void mirrorFirstThenPrimary() throws Exception {
-        Release previous = Released.SECOND.installed();
+        upgrade(Released.SECOND);
+    }
+
+    @Test
+    void synchronousLinkFromTheThirdRelease() throws Exception {
+        upgrade(Released.THIRD);
+    }
+
+    private static void upgrade(Released from) throws Exception {
+        Release previous = from.installed();
         try (Deployment nodes =
                         Deployment.ofTwoSites(
                                 previous, "sync", ServerKind.WAYSTATION.newDirectory());
                 ConsoleApi api = nodes.api()) {
             nodes.start();
             api.createUsers();
+            if (from.hasLevelThree()) {
+                nodes.makeLinkSynchronous();
+            }
             try (Waystation client = nodes.connect();
                     PlannedLoad load = new PlannedLoad(nodes.cluster().nameServers(), "Load")) {
                 SampleData data = SampleData.write(client, "Old", Duration.ofSeconds(30));
@@ -48,7 +60,7 @@ final class SiteUpgradeTest {
                 nodes.install("b1", Release.CURRENT);
 
                 for (String node : new String[] {"b1", "a1"}) {
-                    assertEquals(Released.SECOND.level(), nodes.featureLevel(node));
+                    assertEquals(from.level(), nodes.featureLevel(node));
                     nodes.finalizeUpgrade(node);
                     assertEquals(FeatureLevel.LATEST.number(), nodes.featureLevel(node));
                     load.awaitMore();
