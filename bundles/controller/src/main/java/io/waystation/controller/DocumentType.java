@@ -37,6 +37,7 @@ public enum DocumentType {
 
     KEY_VERSIONS("dr-version.keys.", Scope.OPERATION, Secrecy.SECRET, 1_500_000, 2_560),
     SECTION_STAMP("dr-version.", Scope.OPERATION, Secrecy.BY_KEY, 1_000, 16),
+    PAIRING("dr-pairing", Scope.OPERATION, Secrecy.PLAIN, 100),
     BACKUP_HISTORY("backups.state.0", Scope.OPERATION, Secrecy.PLAIN, 512_000),
     LAST_BACKUP("backup.", Scope.OPERATION, Secrecy.PLAIN, 1_000, 128),
     RESTORE_STATE("restore", Scope.OPERATION, Secrecy.PLAIN, 1_000, 4),

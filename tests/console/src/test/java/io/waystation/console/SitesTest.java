@@ -1,10 +1,13 @@
 package io.waystation.console;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.drill.cluster.FreePorts;
 import io.waystation.system.drill.LocalSites;
 
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
@@ -12,6 +15,7 @@ import org.junit.jupiter.api.TestInfo;
 import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Properties;
 
@@ -121,6 +125,53 @@ final class SitesTest {
             assertFalse(
                     Files.readString(east.home().resolve("etc/waystation.properties"))
                             .contains("\ndr.site"));
+        }
+    }
+
+    @Test
+    @CarriesOut(view = "Sites", value = "CONFIRM_SITE_CA")
+    void reportsTlsThatDiffersAndConfirmsANewCa(TestInfo test) throws Exception {
+        Browser.assumeInstalled();
+        int port = FreePorts.allocate(2);
+        try (ConsoleNode east =
+                        ConsoleNode.start("dr.port=" + port, "node.id=e1", "tls.mode=enforcing");
+                ConsoleNode west =
+                        ConsoleNode.start(
+                                "dr.port=" + (port + 1), "node.id=w1", "tls.mode=permissive");
+                Browser browser = Browser.open(east.url(), "en-US")) {
+            SitesPage page = new SitesPage(browser);
+            ConsoleNode.setUp(browser, east.home());
+            String token = page.pair("east", "west", "Asynchronous");
+            browser.moveTo(west.url());
+            ConsoleNode.setUp(browser, west.home());
+            page.enterToken(token);
+            page.submit("The accounts and client users of site east", "Joined as site west");
+            visit(browser, east);
+            browser.seeText("#links", "Mirroring");
+            browser.seeText("#differences", "east: enforcing; west: permissive");
+
+            Awaitility.await("both CAs at the primary")
+                    .atMost(Duration.ofMinutes(1))
+                    .until(
+                            () ->
+                                    Files.readString(east.home().resolve("data/tls/ca.pem"))
+                                                    .split("BEGIN", -1)
+                                                    .length
+                                            == 3);
+            west.restart(
+                    () ->
+                            assertTrue(
+                                    west.home()
+                                            .resolve("data/tls")
+                                            .toFile()
+                                            .renameTo(west.home().resolve("lost").toFile())));
+            browser.seeText("#differences", "Site west has a new CA");
+            browser.picture("sites-differences");
+            page.press("#confirm-ca");
+            page.submit("trust the new CA of site west", "The change is complete");
+
+            assertEquals("[]", west.run("dr", "confirm-ca", "--dry-run").path("steps").toString());
+            AuditRecords.check(test, List.of(east.home()));
         }
     }
 

@@ -90,7 +90,7 @@ final class StoredClientUsers {
                                     entry -> entry.substring(entry.lastIndexOf('=') + 1)));
         }
 
-        private String text() {
+        String text() {
             String text =
                     String.join(
                             SEPARATOR,

@@ -135,13 +135,17 @@ record RevocationList(
                 : new BigInteger(1, value, NUMBER_AT, value.length - NUMBER_AT).toString(16);
     }
 
-    /** Refuses to replace a newer list, which would undo revocations. */
-    void requireNotOlderThan(RevocationList stored) {
+    boolean isOlderThan(RevocationList stored) {
         int order =
                 number.isEmpty() || stored.number.isEmpty()
                         ? 0
                         : new BigInteger(number, 16).compareTo(new BigInteger(stored.number, 16));
-        if (order < 0 || (order == 0 && issuedMs < stored.issuedMs)) {
+        return order < 0 || (order == 0 && issuedMs < stored.issuedMs);
+    }
+
+    /** Refuses to replace a newer list, which would undo revocations. */
+    void requireNotOlderThan(RevocationList stored) {
+        if (isOlderThan(stored)) {
             throw invalid(
                     "The revocation list is older than the stored one, which was issued at "
                             + Instant.ofEpochMilli(stored.issuedMs));

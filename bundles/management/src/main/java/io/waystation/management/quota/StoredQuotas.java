@@ -111,7 +111,7 @@ public final class StoredQuotas {
                 all.values().stream().map(StoredQuotas::encode).collect(Collectors.joining(";")));
     }
 
-    private static String encode(Quota quota) {
+    static String encode(Quota quota) {
         return quota.key()
                 + ","
                 + quota.messagesPerSecond()

@@ -7,6 +7,7 @@ import io.waystation.management.resilience.Finding.Kind;
 import io.waystation.management.resilience.ResilienceReport.BackupState;
 import io.waystation.management.resilience.ResilienceReport.SiteLoss;
 import io.waystation.management.site.SiteChanges;
+import io.waystation.management.site.SiteDifference;
 import io.waystation.management.site.SiteOverview;
 import io.waystation.management.site.Sites;
 import io.waystation.management.state.KeyValueCache;
@@ -29,6 +30,7 @@ public record DisasterCheck(
         List<Finding> findings = new ArrayList<>(report.findings());
         SiteLoss loss = SiteLoss.UNKNOWN;
         boolean isAutomatic = false;
+        boolean areAlike = false;
         try {
             SiteOverview overview = changes.overview();
             if (overview.state() == SiteOverview.State.WITNESS) {
@@ -38,6 +40,9 @@ public record DisasterCheck(
             loss = check.loss();
             isAutomatic = check.failsOverAutomatically();
             findings.addAll(check.findings());
+            List<SiteDifference> differences = changes.differences();
+            differences.forEach(each -> findings.add(finding(each)));
+            areAlike = differences.isEmpty();
         } catch (ManagementException e) {
             findings.add(Kind.SITES_UNKNOWN.of("", List.of(e.getMessage())));
         }
@@ -69,10 +74,14 @@ public record DisasterCheck(
                 report.nodes(),
                 report.zones(),
                 findings,
-                loss == SiteLoss.NONE && isAutomatic,
+                loss == SiteLoss.NONE && isAutomatic && areAlike,
                 loss,
                 isAutomatic,
                 backup);
+    }
+
+    private static Finding finding(SiteDifference difference) {
+        return Kind.valueOf(difference.kind().name()).of("", List.of(difference.subject()));
     }
 
     /** A witness must be a single node, and knows neither the sites' links nor their backups. */

@@ -114,6 +114,25 @@ public record Finding(
                 "Group {0} is configured as synchronous, but a site failover now can lose"
                         + " messages."),
         SITE_GAP(Severity.WARNING, "{1}"),
+        SITE_TLS_DIFFERS(
+                Severity.WARNING,
+                "The sites have different TLS modes ({1}), so clients can fail after a failover."
+                    + " Set the same mode at both with ''waystation tls mode'', and give clients"
+                    + " the output of ''waystation tls ca''."),
+        SITE_SETTING_DIFFERS(
+                Severity.WARNING,
+                "A setting differs between the sites: {1}. Give it the same value on all nodes."),
+        SITE_CA_REPLACED(
+                Severity.WARNING,
+                "Site {1} has a new CA, so clients with the former one cannot connect there. Give"
+                        + " them the output of ''waystation tls ca'', and then run ''waystation dr"
+                        + " confirm-ca''."),
+        SITE_NOT_MERGED(
+                Severity.WARNING,
+                "These users and settings differ between the sites: {1}. They follow within"
+                    + " seconds; otherwise the log of the first group''s master at each site says"
+                    + " why."),
+        SITE_NOT_COMPARED(Severity.WARNING, "The settings of the sites cannot be compared: {1}"),
         SITES_UNKNOWN(Severity.WARNING, "The state of the sites is unknown: {1}"),
         SITE_LOSES_MESSAGES(
                 Severity.INFO,

@@ -12,7 +12,8 @@ import java.util.List;
  *     one. A group that is configured to pause writes after such a loss counts as surviving
  * @param nodes the number of nodes
  * @param findings the findings, ordered by severity
- * @param survivesSiteLoss whether {@code siteLoss} is NONE and the failover is automatic
+ * @param survivesSiteLoss whether {@code siteLoss} is NONE, the failover is automatic, and both
+ *     sites are known to have the same users, settings and TLS mode, and no replaced CA
  * @param siteLoss what the loss of a whole site would cost, for the worst broker group
  * @param automaticSiteFailover whether the other site would take over without an operator
  * @param backups whether every broker group has a recent, verified cluster backup

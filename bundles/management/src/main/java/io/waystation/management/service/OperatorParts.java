@@ -86,6 +86,7 @@ record OperatorParts(
         return new LocalSite(
                 container,
                 nodeCalls,
+                shared,
                 data,
                 change ->
                         guard.record(

@@ -3,6 +3,7 @@ package io.waystation.management.service;
 import io.waystation.management.auth.ActionGuard;
 import io.waystation.management.state.Controller;
 import io.waystation.management.state.PeriodicRefresh;
+import io.waystation.management.transfer.MirroredSections;
 import io.waystation.management.transfer.PairingScope;
 import io.waystation.management.transfer.SiteSettings;
 import io.waystation.spi.site.DisasterRecovery;
@@ -89,11 +90,13 @@ public final class PairedSite {
         }
         OperatorParts parts = management.parts();
         parts.monitoring().watchLinks(this::links);
-        SharedSettings shared =
+        SiteSettings shared =
                 new SiteSettings(
                         parts.shared(),
-                        Optional.of(new Controller(context)).filter(_ -> isCluster),
-                        this::isMirrored,
+                        new MirroredSections(
+                                Optional.of(new Controller(context)).filter(_ -> isCluster),
+                                sites::current),
+                        parts.features(),
                         change ->
                                 parts.guard()
                                         .record(
@@ -105,11 +108,6 @@ public final class PairedSite {
                         InstantSource.system());
         scope = new PairingScope(parts.shared(), sites, shared);
         registration = context.registerService(SharedSettings.class, scope, null);
-    }
-
-    private boolean isMirrored(String group) {
-        List<String> groups = sites.current().groups();
-        return groups.isEmpty() || groups.contains(group);
     }
 
     private List<DisasterRecovery.LinkState> links() {

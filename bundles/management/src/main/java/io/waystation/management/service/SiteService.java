@@ -6,6 +6,7 @@ import io.waystation.management.rpc.NodeCalls;
 import io.waystation.management.site.FormerCopies;
 import io.waystation.management.site.LocalSite;
 import io.waystation.management.site.SiteAgent;
+import io.waystation.management.site.SiteComparison;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.site.SiteConfiguration;
 import io.waystation.spi.site.SiteConfigurations;
@@ -77,6 +78,7 @@ public final class SiteService implements SiteMessageHandler {
                 configurations,
                 topology.self().endpoints().host() + ":" + settings.dr_port(),
                 context);
+        SiteComparison.serve(calls, context, transport.tls().admin());
         FormerCopies.serve(calls, context);
         subscription =
                 configurations.subscribe(

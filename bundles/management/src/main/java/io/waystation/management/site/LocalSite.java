@@ -7,6 +7,7 @@ import io.waystation.management.rpc.NodeCall;
 import io.waystation.management.rpc.NodeCalls;
 import io.waystation.management.rules.NodeRules;
 import io.waystation.management.rules.SiteRules;
+import io.waystation.management.state.KeyValueCache;
 import io.waystation.management.state.LocalSettings;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
@@ -51,7 +52,11 @@ import java.util.stream.Stream;
  * @param audit records a change that was adopted from the other site
  */
 public record LocalSite(
-        BundleContext container, NodeCalls calls, Path data, Consumer<Change> audit) {
+        BundleContext container,
+        NodeCalls calls,
+        KeyValueCache shared,
+        Path data,
+        Consumer<Change> audit) {
     private static final NodeCall<Long, NodeState> NODE_STATE =
             new NodeCall<>("dr.nodeState", Long.class, NodeState.class, Duration.ofSeconds(4))
                     .readOnly();
@@ -191,7 +196,7 @@ public record LocalSite(
                                                         .formatted(node, ledger.site(), text)));
                     });
         }
-        String issuers = transport().tls().admin().issuers();
+        String issuers = issuers();
         if (issuers.length() > ISSUERS_CHARS_MAX) {
             issuers = "";
             problems.add(
@@ -259,6 +264,10 @@ public record LocalSite(
                         : topology.groups().keySet().stream()
                                 .filter(group -> !topology.isDraining(group));
         return names.map(GroupName::value).sorted().toList();
+    }
+
+    String issuers() {
+        return transport().tls().admin().issuers();
     }
 
     String clusterName() {

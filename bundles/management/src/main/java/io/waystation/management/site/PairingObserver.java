@@ -3,6 +3,7 @@ package io.waystation.management.site;
 import io.waystation.management.site.PairingProgress.Kind;
 import io.waystation.management.site.PairingProgress.Status;
 import io.waystation.management.site.PairingProgress.Step;
+import io.waystation.management.transfer.MirroredSections;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.site.DisasterRecovery;
 import io.waystation.spi.site.SeedingProgress;
@@ -53,6 +54,7 @@ record PairingObserver(LocalSite local) {
             steps.add(new Step(Kind.CREATE_GROUP, group, Status.WAITING, ""));
             steps.add(new Step(Kind.MIRROR, group, Status.WAITING, ""));
         }
+        steps.add(new Step(Kind.SETTINGS, ledger.site(), Status.WAITING, ""));
         ledger.change()
                 .newWitness()
                 .ifPresent(
@@ -88,6 +90,13 @@ record PairingObserver(LocalSite local) {
                             ? mirroring(group)
                             : new Step(Kind.MIRROR, group, Status.WAITING, ""));
         }
+        boolean hasSettings = MirroredSections.haveStarted(local.shared().view().stored());
+        steps.add(
+                new Step(
+                        Kind.SETTINGS,
+                        configuration.site(),
+                        hasSettings ? Status.DONE : Status.RUNNING,
+                        ""));
         witness(view).ifPresent(steps::add);
         return steps;
     }

@@ -20,6 +20,8 @@ public record PairingProgress(SiteOverview.State state, List<Step> steps, boolea
         CREATE_GROUP,
         /** The group that is the subject is seeded, and then mirrored. */
         MIRROR,
+        /** This site has the shared users and settings. */
+        SETTINGS,
         /** The witness whose address is the subject is in use. */
         WITNESS
     }

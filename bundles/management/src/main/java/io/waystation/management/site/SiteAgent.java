@@ -2,6 +2,7 @@ package io.waystation.management.site;
 
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.merge.SiteJson;
 import io.waystation.management.site.SiteLedger.Entry;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.site.SiteMessageHandler;
@@ -111,7 +112,7 @@ public final class SiteAgent implements SiteMessageHandler {
                                                         .pairingId()
                                                         .equals(other.pairingId())
                                                 && !site.issuers().equals(other.issuers())
-                                        ? site.with(Entry.ISSUERS, other.issuers())
+                                        ? site.withIssuers(other.issuers())
                                         : site);
     }
 

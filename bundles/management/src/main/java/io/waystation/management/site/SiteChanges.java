@@ -32,6 +32,10 @@ public final class SiteChanges {
             Action.of("ROTATE_LINK_KEY", Role.ADMINISTRATOR)
                     .previewedBy(Role.VIEWER)
                     .allowedForLocalUser();
+    public static final Action CONFIRM_SITE_CA =
+            Action.of("CONFIRM_SITE_CA", Role.ADMINISTRATOR)
+                    .previewedBy(Role.VIEWER)
+                    .allowedForLocalUser();
     public static final Action UNPAIR_SITES =
             Action.of("UNPAIR_SITES", Role.ADMINISTRATOR)
                     .previewedBy(Role.VIEWER)
@@ -87,6 +91,35 @@ public final class SiteChanges {
                         local.ledger().state() == State.PAIRED && local.isChangeable()
                                 ? new SiteGaps(local, exchange.exchange()).list()
                                 : List.of());
+    }
+
+    /** Returns what clients or operators would find different at the other site. */
+    public List<SiteDifference> differences() {
+        return context.read(
+                Sites.SEE_SITES,
+                () ->
+                        local.ledger().state() == State.PAIRED
+                                ? new SiteComparison(local).differences()
+                                : List.of());
+    }
+
+    @Endpoint(
+            route = "GET /dr/confirm-ca",
+            action = "CONFIRM_SITE_CA",
+            summary = "Lists the sites whose CA was replaced without a rotation")
+    public SitePlan previewConfirmCa() {
+        return context.preview(CONFIRM_SITE_CA, new SiteComparison(local)::planConfirmation);
+    }
+
+    @Endpoint(
+            route = "POST /dr/confirm-ca",
+            action = "CONFIRM_SITE_CA",
+            summary = "Confirms that clients trust the current CAs of both sites")
+    public Result confirmCa() {
+        return context.apply(
+                CONFIRM_SITE_CA,
+                new Change("both sites", "", "CA confirmed"),
+                () -> new Result(new SiteComparison(local).confirmAuthorities(), "", ""));
     }
 
     @Endpoint(

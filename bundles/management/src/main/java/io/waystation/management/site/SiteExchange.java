@@ -2,6 +2,7 @@ package io.waystation.management.site;
 
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.merge.SiteJson;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.site.DisasterRecovery;
 import io.waystation.spi.site.SiteConfiguration;
@@ -75,7 +76,7 @@ record SiteExchange(LocalSite local) {
         SiteReport own = local.report(ledger);
         SiteReport other;
         try {
-            other = sendToOtherSite(ledger, new SiteMessage(kind, own, 0));
+            other = sendToOtherSite(ledger, new SiteMessage(kind, own, 0), SiteReport.class);
         } catch (ManagementException e) {
             return new View(
                     ledger, own, Optional.empty(), e.getMessage(), e.reason() == Reason.INVALID);
@@ -89,7 +90,7 @@ record SiteExchange(LocalSite local) {
                 false);
     }
 
-    private SiteReport sendToOtherSite(SiteLedger ledger, SiteMessage message) {
+    <T> T sendToOtherSite(SiteLedger ledger, SiteMessage message, Class<T> response) {
         // Skip the nodes that the link does not reach, because each could take seconds to time out.
         List<String> addresses =
                 local.linkNodes(ledger.otherSite()).stream()
@@ -97,24 +98,33 @@ record SiteExchange(LocalSite local) {
                         .map(DisasterRecovery.SiteNode::address)
                         .toList();
         return sendToAny(
-                "Site " + ledger.otherSite(), ledger.configuration().keys(), addresses, message);
+                "Site " + ledger.otherSite(),
+                ledger.configuration().keys(),
+                addresses,
+                message,
+                response);
     }
 
     /** Tries the addresses in turn. Throws FAILED if none responds, and INVALID for a refusal. */
-    SiteReport sendToAny(
-            String receiver, SiteKeys keys, List<String> addresses, SiteMessage message) {
+    <T> T sendToAny(
+            String receiver,
+            SiteKeys keys,
+            List<String> addresses,
+            SiteMessage message,
+            Class<T> response) {
         WaystationException failure = null;
         for (String address : addresses) {
             try {
                 return SiteJson.read(
-                        local.messenger().send(keys, address, SiteJson.write(message)),
-                        SiteReport.class);
+                        local.messenger().send(keys, address, SiteJson.write(message)), response);
             } catch (WaystationException e) {
                 String text = String.valueOf(e.getMessage());
                 if (e.category() == WaystationException.Category.ERROR) {
                     throw new ManagementException(
                             Reason.INVALID,
                             text.startsWith("Unknown Operation")
+                                            || text.startsWith(
+                                                    "A SiteMessage has an unknown format")
                                     ? receiver
                                             + " runs an earlier release. Upgrade it, and run"
                                             + " 'waystation cluster finalize-upgrade' there"
@@ -148,7 +158,11 @@ record SiteExchange(LocalSite local) {
 
     SiteReport sendToWitness(String address, SiteMessage message) {
         return sendToAny(
-                "The witness", local.ledger().configuration().keys(), List.of(address), message);
+                "The witness",
+                local.ledger().configuration().keys(),
+                List.of(address),
+                message,
+                SiteReport.class);
     }
 
     void retire(SiteLedger.Retirement witness) {

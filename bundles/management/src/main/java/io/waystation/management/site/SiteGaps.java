@@ -1,6 +1,8 @@
 package io.waystation.management.site;
 
 import io.waystation.spi.GroupName;
+import io.waystation.spi.settings.Owner;
+import io.waystation.spi.settings.catalog.SettingsCatalog;
 import io.waystation.spi.site.SiteConfiguration;
 import io.waystation.spi.site.SiteKeys;
 
@@ -13,9 +15,6 @@ import java.util.TreeSet;
 
 /** Lists what has not followed between the two sites, each as one line with its remedy. */
 record SiteGaps(LocalSite local, SiteExchange.View view) {
-    /** The settings that may differ, because each site can have its own addresses for the nodes. */
-    private static final Set<String> LOCAL_KEYS =
-            Set.of(SiteConfiguration.SITE, SiteConfiguration.NODES, SiteConfiguration.WITNESS);
 
     /** Returns the mirrored groups that one site has and the other lacks. */
     static List<String> lacking(
@@ -98,8 +97,9 @@ record SiteGaps(LocalSite local, SiteExchange.View view) {
         SiteConfiguration theirs =
                 new SiteConfiguration(0, other.settings(), SiteKeys.NONE, "", Map.of());
         for (String key : SiteConfiguration.KEYS) {
+            // Each site can have its own addresses, but both or neither must have a witness.
             boolean differs =
-                    LOCAL_KEYS.contains(key)
+                    SettingsCatalog.ownerOf(key) == Owner.SITE
                             ? own.text(key).isEmpty() != theirs.text(key).isEmpty()
                             : !own.text(key).equals(theirs.text(key));
             if (differs) {

@@ -182,7 +182,12 @@ record SiteJoin(LocalSite local, SiteToken token, boolean asWitness) {
         SiteMessage message = new SiteMessage(kind, local.report(blank), 0);
         try {
             return new SiteExchange(local)
-                    .sendToAny("Site " + token.site(), token.keys(), token.nodes(), message);
+                    .sendToAny(
+                            "Site " + token.site(),
+                            token.keys(),
+                            token.nodes(),
+                            message,
+                            SiteReport.class);
         } catch (ManagementException e) {
             if (SiteExchange.isKeyMismatch(e)) {
                 throw new ManagementException(

@@ -1,5 +1,6 @@
 package io.waystation.management.site;
 
+import io.waystation.management.merge.SiteJson;
 import io.waystation.spi.site.SiteConfiguration;
 
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,8 @@ record SiteLedger(SiteConfiguration configuration) {
         GROUP_PROBLEMS,
         /** The certificates that verify the other site's brokers. */
         ISSUERS,
+        /** The other site's CAs, as clients were given them. */
+        KNOWN_AUTHORITIES,
         /** On the witness: the number of the change at which its token was created. */
         ENROLLED,
         /** On the witness: present once a site has sent it a message. */
@@ -102,6 +105,16 @@ record SiteLedger(SiteConfiguration configuration) {
 
     String issuers() {
         return get(Entry.ISSUERS, String.class).orElse("");
+    }
+
+    Authorities knownAuthorities() {
+        return get(Entry.KNOWN_AUTHORITIES, Authorities.class)
+                .orElseGet(() -> Authorities.of(issuers()));
+    }
+
+    SiteLedger withIssuers(String pem) {
+        return with(Entry.ISSUERS, pem)
+                .with(Entry.KNOWN_AUTHORITIES, knownAuthorities().after(Authorities.of(pem)));
     }
 
     Map<String, String> texts(Entry entry) {

@@ -1,7 +1,8 @@
 package io.waystation.management.site;
 
 /**
- * A request to the other site or the witness. The response is always a {@link SiteReport}.
+ * A request to the other site or the witness. The response is a {@link SiteReport}, unless its kind
+ * says otherwise.
  *
  * @param number for RETIRE, see {@link SiteLedger.Retirement}; otherwise 0
  */
@@ -16,6 +17,10 @@ record SiteMessage(Kind kind, SiteReport sender, long number) {
         /** Tells a witness that it is no longer used. */
         RETIRE,
         /** Asks whether the token would be accepted, and changes nothing. */
-        CHECK_TOKEN
+        CHECK_TOKEN,
+        /** Asks for the site's {@link SiteProfile}. */
+        COMPARE,
+        /** Like COMPARE, and confirms that clients have the sender's CAs. */
+        CONFIRM_CA
     }
 }

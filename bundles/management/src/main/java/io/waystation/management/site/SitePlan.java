@@ -27,7 +27,9 @@ public record SitePlan(List<Step> steps, List<String> obstacles) {
         REPLACE_COPY(
                 "Group %s stops serving clients at site %s. If it holds messages there, it is"
                         + " blocked until you reseed it, which moves them to the quarantine."),
-        ADOPT_ACCOUNTS("The accounts and client users of site %s replace those of this site."),
+        ADOPT_ACCOUNTS(
+                "The accounts and client users of site %s replace those of this site, as do its"
+                        + " shared settings."),
         BECOME_WITNESS("This node becomes the witness of the sites at %s."),
         KEEP_SERVING("Group %s continues at site %s, without a mirror."),
         KEEP_COPY("Site %s keeps its copy of group %s, which refuses clients. Nothing is deleted."),
@@ -43,6 +45,9 @@ public record SitePlan(List<Step> steps, List<String> obstacles) {
         ROTATE_KEY(
                 "All nodes and the witness trust a new key, then use it, and then stop trusting the"
                         + " old one. Mirroring continues, and earlier tokens stop working."),
+        CONFIRM_CA(
+                "You confirm that all clients trust the new CA of site %s. The cluster check stops"
+                        + " reporting it."),
         DECLARE_LOST(
                 "Site %s and the witness must be down. If they still run, both sites accept writes,"
                         + " and the writes of one are quarantined when they meet."),

@@ -12,7 +12,8 @@ import java.util.Optional;
 
 /** Handles the {@link SiteMessage}s that reach this node. Thread-safe; blocks. */
 record SiteResponder(LocalSite local) {
-    SiteReport respond(SiteMessage message) {
+    /** Returns the response that the message's kind defines. */
+    Record respond(SiteMessage message) {
         SiteReport sender = message.sender();
         SiteLedger own = local.ledger();
         String name = own.configuration().isWitness() ? "The witness" : "Site " + own.site();
@@ -32,22 +33,28 @@ record SiteResponder(LocalSite local) {
         require(
                 !sender.site().equals(own.site()),
                 "That address belongs to a node of site " + own.site() + " itself");
-        return local.report(
-                switch (message.kind()) {
-                    case EXCHANGE -> local.merge(sender);
-                    case JOIN -> join(sender);
-                    case CANCEL ->
-                            local.update(
-                                    site ->
-                                            site.change().isSameAs(sender.change())
-                                                            && site.change()
-                                                                    .site()
-                                                                    .equals(site.site())
-                                                    ? cancel(site)
-                                                    : site);
-                    case RETIRE -> own;
-                    case CHECK_TOKEN -> checkToken(sender);
-                });
+        return switch (message.kind()) {
+            case EXCHANGE -> local.report(local.merge(sender));
+            case JOIN -> local.report(join(sender));
+            case CANCEL -> local.report(local.update(site -> cancelIfOwn(site, sender.change())));
+            case RETIRE -> local.report(own);
+            case CHECK_TOKEN -> local.report(checkToken(sender));
+            case COMPARE -> new SiteComparison(local).profile();
+            case CONFIRM_CA -> confirmAuthorities(sender);
+        };
+    }
+
+    private static SiteLedger cancelIfOwn(SiteLedger site, SiteChange change) {
+        return site.change().isSameAs(change) && change.site().equals(site.site())
+                ? cancel(site)
+                : site;
+    }
+
+    private SiteProfile confirmAuthorities(SiteReport sender) {
+        SiteComparison comparison = new SiteComparison(local);
+        comparison.confirm(Authorities.of(sender.issuers()));
+        local.audit().accept(new Change("site " + sender.site(), "", "CA confirmed"));
+        return comparison.profile();
     }
 
     private static SiteLedger asWitness(SiteLedger witness, SiteMessage message) {

@@ -1,6 +1,7 @@
 package io.waystation.management.site;
 
 import io.waystation.management.ManagementException;
+import io.waystation.management.merge.SiteJson;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.site.SiteConfiguration;
 import io.waystation.spi.site.SiteKeys;

@@ -1,5 +1,6 @@
 package io.waystation.management.transfer;
 
+import io.waystation.controller.DocumentType;
 import io.waystation.controller.KeyValues;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
@@ -18,12 +19,12 @@ import java.util.TreeMap;
  * Deletes the versions of the shared settings when their pairing ends. They would otherwise make
  * the changes of a former mirror look newer than the primary's values. Thread-safe; blocks.
  */
-public record PairingScope(KeyValueCache store, SiteConfigurations sites, SharedSettings settings)
+public record PairingScope(KeyValueCache store, SiteConfigurations sites, SiteSettings settings)
         implements SharedSettings {
     /** The entry that names the pairing to which the stored versions belong. */
-    private static final String OWNER = "dr-pairing";
+    private static final String OWNER = DocumentType.PAIRING.key();
 
-    private static final String VERSIONS = "dr-version.";
+    private static final String VERSIONS = DocumentType.SECTION_STAMP.key();
 
     @Override
     public List<Section> export() {
@@ -69,7 +70,7 @@ public record PairingScope(KeyValueCache store, SiteConfigurations sites, Shared
         }
     }
 
-    private static Map<String, String> changes(KeyValues shared, SiteConfiguration site) {
+    private Map<String, String> changes(KeyValues shared, SiteConfiguration site) {
         String owner = shared.values().get(OWNER);
         // An unused store stays so, because consoles import their accounts only into such a store.
         if (!site.isKnown() || name(site).equals(owner) || shared.revision() == 0) {
@@ -80,7 +81,7 @@ public record PairingScope(KeyValueCache store, SiteConfigurations sites, Shared
         if (owner != null || !site.isPaired()) {
             shared.withPrefix(VERSIONS).keySet().forEach(key -> changes.put(key, ""));
             if (site.isPaired() && hasCreatedToken(site)) {
-                changes.putAll(SiteSettings.claims());
+                changes.putAll(settings.claims());
             }
         }
         return changes;

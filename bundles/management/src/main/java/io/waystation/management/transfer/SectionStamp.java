@@ -1,29 +1,34 @@
 package io.waystation.management.transfer;
 
+import io.waystation.controller.DocumentType;
 import io.waystation.controller.KeyValues;
+import io.waystation.management.merge.VersionedItems;
 import io.waystation.spi.site.SharedSettings.Section;
 
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The version of one section of the shared settings at this disaster-recovery site. It is kept in
- * the shared key-value store.
+ * The version of a whole section of the shared settings. It decides whose values a pairing starts
+ * from, and every exchange with a site below feature level 4.
  *
  * @param digest the hash of the section's values at that version, used to detect local changes
  */
 record SectionStamp(long version, String digest) {
+    /** The version of a section that a site does not offer. */
+    static final long ABSENT = -1;
+
+    /** The stamp of a site that has never exchanged the section. */
+    static final SectionStamp NONE = new SectionStamp(0, "");
+
     /**
      * The primary's stamp at the start of a pairing. It keeps this digest until the mirror has its
      * values, because a mirror of an earlier release keeps the versions of former pairings.
      */
-    static final SectionStamp CLAIM = new SectionStamp(0, "claim");
+    static final SectionStamp CLAIM = new SectionStamp(ABSENT, "claim");
 
-    private static final String KEY = "dr-version.";
+    private static final String KEY = DocumentType.SECTION_STAMP.key();
 
     static SectionStamp read(KeyValues shared, String section) {
         String[] parts = shared.values().getOrDefault(KEY + section, "0 ").split(" ", 2);
@@ -31,14 +36,11 @@ record SectionStamp(long version, String digest) {
     }
 
     static SectionStamp of(long version, Map<String, String> values) {
-        try {
-            byte[] text = new TreeMap<>(values).toString().getBytes(StandardCharsets.UTF_8);
-            return new SectionStamp(
-                    version,
-                    HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(text)));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("SHA-256 is part of every Java runtime", e);
-        }
+        return new SectionStamp(version, digest(values));
+    }
+
+    static String digest(Map<String, String> values) {
+        return HexFormat.of().formatHex(VersionedItems.sha256(new TreeMap<>(values).toString()));
     }
 
     /**
@@ -51,7 +53,7 @@ record SectionStamp(long version, String digest) {
     SectionStamp advance(
             Map<String, String> current, Section remote, boolean isPrimary, long nowMs) {
         if (digest.equals(CLAIM.digest)) {
-            if (remote.version() < version) {
+            if (remote.version() == ABSENT || remote.version() < version) {
                 return this;
             }
             return remote.version() > 0 && remote.values().equals(current)
@@ -65,6 +67,6 @@ record SectionStamp(long version, String digest) {
     }
 
     Map<String, String> toChange(String section) {
-        return Map.of(KEY + section, version + " " + digest);
+        return Map.of(KEY + section, equals(NONE) ? "" : version + " " + digest);
     }
 }

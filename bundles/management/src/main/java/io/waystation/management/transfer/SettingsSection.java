@@ -1,9 +1,17 @@
 package io.waystation.management.transfer;
 
 import io.waystation.controller.Configuration;
+import io.waystation.controller.KeyValues;
 import io.waystation.controller.compat.DocumentParts;
+import io.waystation.management.acl.ClientUserMergeRules;
+import io.waystation.management.auth.AccountMergeRules;
 import io.waystation.management.auth.Accounts;
+import io.waystation.management.certificate.CertificateMergeRules;
+import io.waystation.management.merge.Bundles;
+import io.waystation.management.merge.MergeRules;
+import io.waystation.management.quota.QuotaMergeRules;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -13,26 +21,41 @@ import java.util.regex.Pattern;
  * The sections of the shared key-value store that are backed up and replicated over a DR link. The
  * names are part of the link's protocol.
  */
-enum SettingsSection {
-    ACCOUNTS("account\\..*|token\\..*"),
-    CLIENT_USERS("client-user\\..*|access-control"),
-    CLIENT_CERTIFICATES("client-certificates\\..*"),
-    SIGN_IN("sign-in\\..*"),
-    AUDIT_SYSLOG("audit-syslog\\..*"),
-    CONSOLE("setting\\..*"),
-    QUOTAS("quota\\..*");
+enum SettingsSection implements MirroredSection {
+    ACCOUNTS("account\\..*|token\\..*", new AccountMergeRules()),
+    CLIENT_USERS("client-user\\..*|access-control", new ClientUserMergeRules()),
+    CLIENT_CERTIFICATES("client-certificates\\..*", new CertificateMergeRules()),
+    SIGN_IN("sign-in\\..*", new Bundles(List.of("sign-in.oidc."), true)),
+    AUDIT_SYSLOG("audit-syslog\\..*", new Bundles(List.of("audit-syslog."), false)),
+    CONSOLE("setting\\..*", new Bundles(List.of("setting.MAIL_", "setting.WEB_HOOK"), false)),
+    QUOTAS("quota\\..*", new QuotaMergeRules());
 
     private final Pattern keys;
 
-    SettingsSection(String keys) {
+    @SuppressWarnings("ImmutableEnumChecker") // The rules are stateless.
+    private final MergeRules rules;
+
+    SettingsSection(String keys, MergeRules rules) {
         this.keys = Pattern.compile(keys);
+        this.rules = rules;
+    }
+
+    @Override
+    public MergeRules rules() {
+        return rules;
+    }
+
+    @Override
+    public Map<String, String> read(KeyValues shared) {
+        return select(shared.values());
     }
 
     /**
-     * Returns this section's values, in the form that every release reads. Failed sign-in counts
-     * and lockouts are removed from accounts, because they are local to each site.
+     * Returns this section's documents, each of them whole. Failed sign-in counts and lockouts are
+     * removed from accounts, because they are local to each site.
      */
-    Map<String, String> select(Map<String, String> all) {
+    @Override
+    public Map<String, String> select(Map<String, String> all) {
         Map<String, String> selected = new TreeMap<>();
         all.forEach(
                 (key, value) -> {
@@ -40,7 +63,7 @@ enum SettingsSection {
                         selected.put(key, Accounts.withoutLockout(key, value));
                     }
                 });
-        return DocumentParts.split(selected);
+        return DocumentParts.join(selected);
     }
 
     /**
@@ -48,8 +71,7 @@ enum SettingsSection {
      */
     Map<String, String> changes(Map<String, String> current, Map<String, String> desired) {
         Map<String, String> changes = new TreeMap<>();
-        Configuration.difference(
-                        DocumentParts.join(select(current)), DocumentParts.join(select(desired)))
+        Configuration.difference(select(current), select(desired))
                 .forEach(
                         (key, change) ->
                                 changes.put(key, Objects.requireNonNullElse(change.after(), "")));

@@ -11,6 +11,7 @@ import io.waystation.management.state.H2Database;
 import io.waystation.management.state.KeyValueCache;
 import io.waystation.management.state.ManualController;
 import io.waystation.management.state.SecretCipher;
+import io.waystation.management.transfer.MirroredSections;
 import io.waystation.management.transfer.SiteSettings;
 import io.waystation.spi.access.ClientAccess;
 import io.waystation.spi.alarm.ReplicaAlarm;
@@ -18,6 +19,7 @@ import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.file.DurableFiles;
 import io.waystation.spi.site.SharedSettings;
+import io.waystation.spi.site.SiteConfiguration;
 import io.waystation.spi.store.BackupSettings;
 
 import jdk.jfr.Recording;
@@ -139,14 +141,15 @@ final class SecurityDurabilityTest {
             SiteSettings settings =
                     new SiteSettings(
                             node.store,
-                            Optional.empty(),
-                            _ -> true,
+                            new MirroredSections(Optional.empty(), () -> SiteConfiguration.NONE),
+                            ClusterFeatures.latest(),
                             _ -> {},
                             InstantSource.system());
             node.change(_ -> Map.of("account.ada", ""));
             node.restrictAccess();
             List<SharedSettings.Section> restricted =
                     settings.export().stream()
+                            .filter(each -> each.name().equals("CLIENT_USERS"))
                             .map(
                                     each ->
                                             new SharedSettings.Section(

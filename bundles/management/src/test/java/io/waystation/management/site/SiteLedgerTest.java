@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.management.merge.SiteJson;
 import io.waystation.spi.site.SiteConfiguration;
 
 import org.junit.jupiter.api.Test;

@@ -2,6 +2,7 @@ package io.waystation.management.site;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.waystation.management.merge.SiteJson;
 import io.waystation.spi.site.SiteKeys;
 import io.waystation.spi.tls.CertificateIssuer;
 

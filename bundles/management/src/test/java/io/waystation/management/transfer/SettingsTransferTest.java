@@ -14,6 +14,7 @@ import io.waystation.spi.WaystationException;
 import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.cluster.ClusterId;
 import io.waystation.spi.cluster.FeatureLevel;
+import io.waystation.spi.site.SiteConfiguration;
 import io.waystation.spi.store.BackupSettings;
 import io.waystation.spi.store.RestoredGroup;
 
@@ -37,6 +38,7 @@ import java.util.stream.IntStream;
 
 /** Tests the transfer of users and settings between two standalone sites, and through a backup. */
 final class SettingsTransferTest {
+    private static final String USER = "secret  *=PUB ";
     private static final String ADMIN = "ADMINISTRATOR hash 0 0 1";
 
     private final List<Change> audited = new ArrayList<>();
@@ -62,8 +64,8 @@ final class SettingsTransferTest {
             link =
                     new SiteSettings(
                             store,
-                            Optional.empty(),
-                            group -> true,
+                            new MirroredSections(Optional.empty(), () -> SiteConfiguration.NONE),
+                            ClusterFeatures.latest(),
                             audited::add,
                             () -> Instant.ofEpochMilli(nowMs++));
         }
@@ -85,12 +87,12 @@ final class SettingsTransferTest {
 
     @Test
     void thePrimaryWinsTheFirstExchangeAndLaterChangesFollowBothWays() {
-        a.put("client-user.shop", "secret");
+        a.put("client-user.shop", USER);
         a.put("certificate.a1", "local");
-        b.put("client-user.stray", "secret");
+        b.put("client-user.stray", USER);
         exchange(a);
         assertEquals(
-                List.of("secret", "", ""),
+                List.of(USER, "", ""),
                 List.of(
                         b.get("client-user.shop"),
                         b.get("client-user.stray"),
@@ -118,15 +120,14 @@ final class SettingsTransferTest {
                 seen ->
                         IntStream.rangeClosed(0, SharedLimits.VALUES_MAX)
                                 .boxed()
-                                .collect(
-                                        Collectors.toMap(i -> "client-user.u" + i, _ -> "secret")));
-        a.put("client-certificates.crl.0", "revoked");
+                                .collect(Collectors.toMap(i -> "client-user.u" + i, _ -> USER)));
+        a.put("client-certificates.mode", "required");
         a.link.merge(b.link.export(), true);
 
         WaystationException refusal =
                 assertThrows(WaystationException.class, () -> b.link.merge(a.link.export(), false));
         assertEquals(WaystationException.Category.ERROR, refusal.category());
-        assertEquals("revoked", b.get("client-certificates.crl.0"));
+        assertEquals("required", b.get("client-certificates.mode"));
     }
 
     @Test

@@ -9,10 +9,10 @@ import java.util.Map;
 @ProviderType
 public interface SharedSettings {
     /**
-     * A set of settings that is replaced as a whole. The values contain secrets.
+     * A set of settings, which the link carries without interpreting it. The values contain
+     * secrets.
      *
-     * @param version increases with each change at either site; 0 before the sites first exchange
-     *     settings
+     * @param version changes with the values, so that an unchanged section need not be sent again
      */
     record Section(String name, long version, Map<String, String> values) {
         @Override
@@ -25,9 +25,8 @@ public interface SharedSettings {
     List<Section> export();
 
     /**
-     * Merges the other site's shared settings into this site's. Each locally changed section gets a
-     * new version, and the other site's newer sections are adopted. One node of each site calls
-     * this periodically.
+     * Merges the other site's shared settings into this site's. One node of each site calls this
+     * periodically.
      *
      * @param remote the other site's sections; empty while that site is unreachable
      * @param isPrimary whether this site's values take precedence when the sites first exchange

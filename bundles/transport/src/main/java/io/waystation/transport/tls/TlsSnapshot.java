@@ -31,9 +31,9 @@ record TlsSnapshot(
     static final TlsSnapshot NONE =
             new TlsSnapshot(TlsPolicy.DISABLED, null, null, Map.of(), List.of(), List.of());
 
-    /** Returns the certificates that applications should trust. */
+    /** Returns the certificates that applications should trust, at this site and the other. */
     List<X509Certificate> authorities() {
-        return issuersAnd(trust);
+        return Stream.concat(issuersAnd(trust).stream(), otherSite.stream()).distinct().toList();
     }
 
     /** Returns the certificates at the top of the nodes' chains, and a prepared CA. */
@@ -60,7 +60,7 @@ record TlsSnapshot(
      */
     List<X509Certificate> trusted() {
         return Stream.concat(
-                        Stream.concat(authorities().stream(), otherSite.stream()),
+                        authorities().stream(),
                         reports.values().stream()
                                 .flatMap(report -> report.presented().stream().limit(1)))
                 .distinct()

@@ -115,9 +115,12 @@ final class GuidedPairingTest {
                 .admin()
                 .setMode(TlsPolicy.PERMISSIVE);
         nodes.await("the CA", () -> trusts("b1", ca));
-        String both = primary.post("/tls/prepare-ca", Map.of()).path("trustPem").asText();
-        assertEquals(2, Pem.certificates(both).size());
-        nodes.await("the next CA", () -> trusts("b1", both));
+        nodes.await(
+                "the mirror's CA",
+                () -> Pem.certificates(primary.get("/tls").path("trustPem").asText()).size() == 2);
+        String all = primary.post("/tls/prepare-ca", Map.of()).path("trustPem").asText();
+        assertEquals(3, Pem.certificates(all).size());
+        nodes.await("the next CA", () -> trusts("b1", all));
 
         primary.post("/dr/unpair", Map.of());
         nodes.await("the end of the trust", () -> !trusts("b1", ca));

@@ -64,6 +64,25 @@ final class MirroredSettingsTest {
         assertEquals(production, values(awaitSameValues(primary)));
     }
 
+    @Test
+    void aUserThatIsRemovedWhileTheLinkIsCutStaysRemoved() throws Exception {
+        nodes.startInCluster("a1", "g1");
+        nodes.startInCluster("b1", "g1");
+        NodeApi primary = nodes.administrator("a1");
+        addUser(primary, "leaked");
+        nodes.pair(Map.of());
+        NodeApi mirror = nodes.api("b1").asAdministrator();
+
+        nodes.cut();
+        primary.delete("/client-users/leaked");
+        addUser(mirror, "shop");
+        setRetention(mirror, "10GB");
+        nodes.heal();
+
+        assertEquals(List.of("shop"), users(awaitSameValues(primary)));
+        assertEquals(Long.toString(10L << 30), retention(primary));
+    }
+
     /** Returns a new session at the mirror, because adopting the accounts ends the earlier ones. */
     private NodeApi awaitSameValues(NodeApi primary) throws Exception {
         nodes.await("the retention", () -> retention(primary).equals(retention(nodes.api("b1"))));
@@ -88,7 +107,7 @@ final class MirroredSettingsTest {
     private static String retention(NodeApi site) {
         for (JsonNode entry : site.get("/configuration").path("entries")) {
             if (entry.path("key").asText().equals(RETENTION)) {
-                return entry.path("value").asText();
+                return entry.path("desired").asText();
             }
         }
         return "";

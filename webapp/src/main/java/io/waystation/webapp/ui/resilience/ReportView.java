@@ -49,6 +49,11 @@ final class ReportView extends Details {
     }
 
     private Span siteVerdict(ResilienceReport report) {
+        if (report.siteLoss() == ResilienceReport.SiteLoss.NONE
+                && report.automaticSiteFailover()
+                && !report.survivesSiteLoss()) {
+            return Status.WARNING.badge(getTranslation("resilience.site.DIFFERS"));
+        }
         Status status =
                 switch (report.siteLoss()) {
                     case NONE -> report.survivesSiteLoss() ? Status.OK : Status.INFO;

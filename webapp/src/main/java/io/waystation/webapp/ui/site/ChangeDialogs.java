@@ -93,6 +93,13 @@ record ChangeDialogs(ConsoleView view) {
                                 changes::cancelChange, view.getTranslation("link.cancelled")));
     }
 
+    void confirmCa() {
+        SiteChanges changes = changes();
+        open(
+                new PlanForm(view, "confirm-ca"),
+                () -> request(changes::previewConfirmCa, changes::confirmCa));
+    }
+
     void rotateKey() {
         SiteChanges changes = changes();
         open(

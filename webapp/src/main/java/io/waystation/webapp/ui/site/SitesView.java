@@ -9,6 +9,7 @@ import io.waystation.management.Action;
 import io.waystation.management.service.Operator;
 import io.waystation.management.site.PairingProgress;
 import io.waystation.management.site.SiteChanges;
+import io.waystation.management.site.SiteDifference;
 import io.waystation.management.site.SiteOverview;
 import io.waystation.management.site.SiteOverview.State;
 import io.waystation.management.site.SitePairing;
@@ -38,6 +39,8 @@ public final class SitesView extends LiveView<SitesView.Snapshot> {
 
     private final Paragraph summary = new Paragraph();
     private final PairingPanel pairing = new PairingPanel();
+    private final DifferencesPanel differences =
+            new DifferencesPanel(button("confirm-ca", () -> new ChangeDialogs(this).confirmCa()));
     private final ReplicationPicture picture = new ReplicationPicture("sites-picture");
     private final DataGrid<Sites.Link> grid = new DataGrid<>();
     private final Rows<Sites.Link> links = new Rows<>(Sites.Link::group);
@@ -49,7 +52,8 @@ public final class SitesView extends LiveView<SitesView.Snapshot> {
             SiteOverview overview,
             PairingProgress pairing,
             List<Sites.Link> links,
-            List<Sites.SiteNode> nodes) {}
+            List<Sites.SiteNode> nodes,
+            List<SiteDifference> differences) {}
 
     /** A button that is shown to users who may run its action, in the states where it applies. */
     private record Offer(Button button, Action action, Predicate<SiteOverview> applies) {}
@@ -62,7 +66,7 @@ public final class SitesView extends LiveView<SitesView.Snapshot> {
         offerChanges();
         picture.addClassName("panel");
         summary.setId("sites-summary");
-        add(summary, pairing, picture, grid, settings);
+        add(summary, pairing, differences, picture, grid, settings);
     }
 
     private void configureGrid() {
@@ -171,8 +175,13 @@ public final class SitesView extends LiveView<SitesView.Snapshot> {
         PairingProgress progress = operator.pairing().progress();
         Sites sites = operator.sites();
         return overview.state() == State.PAIRED && sites.isLinked()
-                ? new Snapshot(overview, progress, sites.status(), sites.nodes())
-                : new Snapshot(overview, progress, List.of(), List.of());
+                ? new Snapshot(
+                        overview,
+                        progress,
+                        sites.status(),
+                        sites.nodes(),
+                        operator.siteChanges().differences())
+                : new Snapshot(overview, progress, List.of(), List.of(), List.of());
     }
 
     @Override
@@ -187,6 +196,7 @@ public final class SitesView extends LiveView<SitesView.Snapshot> {
             offer.button.setVisible(operator().may(offer.action) && offer.applies.test(overview));
         }
         pairing.show(snapshot.pairing, isOutage(snapshot));
+        differences.show(snapshot.differences, operator().may(SiteChanges.CONFIRM_SITE_CA));
         picture.show(Diagram.ofSites(overview.site(), snapshot.nodes, snapshot.links));
         links.show(snapshot.links);
         grid.setVisible(overview.state() == State.PAIRED);

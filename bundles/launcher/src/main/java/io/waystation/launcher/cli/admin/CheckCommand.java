@@ -65,14 +65,18 @@ final class CheckCommand extends ConsoleCommand {
 
     /** Prints nothing for the preview of a repair, a witness, or a node of an earlier release. */
     private static void describeSite(JsonNode report, PrintWriter out) {
-        String failover = report.path("automaticSiteFailover").asBoolean() ? "automatic" : "manual";
+        boolean isAutomatic = report.path("automaticSiteFailover").asBoolean();
+        String failover = isAutomatic ? "automatic" : "manual";
         String verdict =
                 switch (report.path("siteLoss").asText()) {
                     case "NONE" ->
-                            yesOrNo(report.path("survivesSiteLoss"))
-                                    + " (no message is lost; failover is "
-                                    + failover
-                                    + ")";
+                            isAutomatic && !report.path("survivesSiteLoss").asBoolean()
+                                    ? "no (no message is lost, but clients can fail at the other"
+                                            + " site)"
+                                    : yesOrNo(report.path("survivesSiteLoss"))
+                                            + " (no message is lost; failover is "
+                                            + failover
+                                            + ")";
                     case "NEWEST_MESSAGES" ->
                             "no (the newest messages can be lost; failover is " + failover + ")";
                     case "UNPROTECTED" -> "no (a group has no current mirror)";

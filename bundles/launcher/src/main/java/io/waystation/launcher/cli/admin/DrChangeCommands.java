@@ -226,6 +226,17 @@ final class DrChangeCommands {
     }
 
     @Command(
+            name = "confirm-ca",
+            description =
+                    "Confirms that clients trust the new CA of a site that lost its former one.")
+    static final class ConfirmCa extends Previewed {
+        @Override
+        public void run(ApiClient client) {
+            submit(client, "/dr/confirm-ca", "", Map.of());
+        }
+    }
+
+    @Command(
             name = "continue-alone",
             description =
                     "Makes this site the primary after the other site and the witness are lost.")

@@ -36,6 +36,7 @@ import java.util.function.Supplier;
             DrChangeCommands.Set.class,
             DrChangeCommands.Cancel.class,
             DrChangeCommands.RotateKey.class,
+            DrChangeCommands.ConfirmCa.class,
             DrChangeCommands.ContinueAlone.class,
             DrChangeCommands.Unpair.class,
             DrChangeCommands.Promote.class,

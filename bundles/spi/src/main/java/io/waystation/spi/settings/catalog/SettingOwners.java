@@ -34,7 +34,7 @@ final class SettingOwners {
         declare(NODE, StorageSettings.ALL);
         declare(NODE, TlsSettings.ALL);
 
-        override(INSTALLATION, "tls.mode");
+        override(INSTALLATION, "cluster.name", "tls.mode");
         override(SITE, "zone.networks", "store.flush", "store.flush.intervalMs");
         override(SITE, "dr.site", "dr.nodes", "dr.witness", "dr.bandwidth.bytesPerSecond");
         override(NODE, "nameserver.port", "hazelcast.port", "transport.port", "controller.port");

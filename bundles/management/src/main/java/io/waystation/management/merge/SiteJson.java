@@ -1,4 +1,4 @@
-package io.waystation.management.site;
+package io.waystation.management.merge;
 
 import static io.waystation.management.state.LenientJson.JSON;
 
@@ -8,12 +8,15 @@ import io.waystation.management.ManagementException.Reason;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
-/** Encodes the messages and the stored state of changes. Unknown fields are ignored. */
-final class SiteJson {
+/**
+ * Encodes what the sites exchange, and the stored state of changes. Unknown fields are ignored.
+ * Stateless.
+ */
+public final class SiteJson {
 
     private SiteJson() {}
 
-    static String write(Object value) {
+    public static String write(Object value) {
         try {
             return JSON.writeValueAsString(value);
         } catch (IOException e) {
@@ -21,7 +24,8 @@ final class SiteJson {
         }
     }
 
-    static <T> T read(String text, Class<T> type) {
+    /** Decodes a text, and throws INVALID if it is malformed. */
+    public static <T> T read(String text, Class<T> type) {
         try {
             return JSON.readValue(text, type);
         } catch (IOException e) {
