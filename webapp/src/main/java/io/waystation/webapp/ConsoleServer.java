@@ -11,24 +11,32 @@ import com.vaadin.flow.server.startup.RouteRegistryInitializer;
 import com.vaadin.flow.server.startup.VaadinAppShellInitializer;
 
 import io.waystation.management.api.HttpApi;
+import io.waystation.management.input.InputBudget;
 import io.waystation.management.service.Management;
 import io.waystation.webapp.api.ApiServlet;
 import io.waystation.webapp.api.MonitoringServlet;
+import io.waystation.webapp.input.AnonymousConnections;
+import io.waystation.webapp.input.ConsoleInputFilter;
+import io.waystation.webapp.input.OneWayPush;
 import io.waystation.webapp.proxy.PrefixFilter;
 import io.waystation.webapp.proxy.ProxySupport;
 import io.waystation.webapp.tls.ServerKey;
 import io.waystation.webapp.ui.AppShell;
+import io.waystation.webapp.ui.CurrentUser;
 import io.waystation.webapp.ui.Texts;
 import io.waystation.webapp.ui.Ticker;
 
 import jakarta.servlet.DispatcherType;
+import jakarta.servlet.Filter;
 import jakarta.servlet.ServletContainerInitializer;
 
+import org.atmosphere.cpr.ApplicationConfig;
 import org.eclipse.jetty.ee11.servlet.FilterHolder;
 import org.eclipse.jetty.ee11.servlet.ServletContextHandler;
 import org.eclipse.jetty.ee11.servlet.ServletHolder;
 import org.eclipse.jetty.ee11.servlet.SessionHandler;
 import org.eclipse.jetty.ee11.websocket.jakarta.server.config.JakartaWebSocketServletContainerInitializer;
+import org.eclipse.jetty.ee11.websocket.servlet.WebSocketUpgradeFilter;
 import org.eclipse.jetty.http.HttpCookie;
 import org.eclipse.jetty.server.DetectorConnectionFactory;
 import org.eclipse.jetty.server.Handler;
@@ -39,6 +47,8 @@ import org.eclipse.jetty.server.SecureRequestCustomizer;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
 import org.eclipse.jetty.server.SslConnectionFactory;
+import org.eclipse.jetty.server.handler.EagerContentHandler;
+import org.eclipse.jetty.server.handler.EagerContentHandler.RetainedContentLoaderFactory;
 import org.eclipse.jetty.server.handler.SecuredRedirectHandler;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
@@ -61,7 +71,11 @@ public final class ConsoleServer {
 
     private static final Logger LOG = LoggerFactory.getLogger(ConsoleServer.class);
     private static final int CONNECTIONS_MAX = 2_048;
-    private static final int THREADS_MAX = 40;
+
+    /** Leaves threads for small requests of signed-in users, whatever the others wait for. */
+    private static final int THREADS_MAX =
+            InputBudget.ANONYMOUS_REQUESTS_MAX + InputBudget.LARGE_REQUESTS_MAX + 24;
+
     private static final int THREADS_MIN = 4;
     private static final int IDLE_SESSION_S = (int) TimeUnit.MINUTES.toSeconds(30);
     private static final long STOP_TIMEOUT_MS = 2_000;
@@ -108,11 +122,14 @@ public final class ConsoleServer {
             connector.open(port);
             server.addConnector(connector);
             server.addBean(new NetworkConnectionLimit(connectionsMax(), connector));
+            AnonymousConnections anonymous = new AnonymousConnections(connectionsMax());
+            connector.addBean(anonymous);
             ServletContextHandler context =
                     hasConsole
-                            ? application(api.management(), ticker, key != null, sessionCookie)
+                            ? application(
+                                    api.management(), ticker, key != null, sessionCookie, anonymous)
                             : new ServletContextHandler("/");
-            addApi(context, api, proxies.areMetricsOpen());
+            addApi(context, api, anonymous, proxies.areMetricsOpen());
             server.setHandler(handler(context, key != null));
             server.setStopTimeout(STOP_TIMEOUT_MS);
             server.start();
@@ -178,11 +195,21 @@ public final class ConsoleServer {
     }
 
     private static Handler handler(ServletContextHandler application, boolean isSecure) {
-        return isSecure ? new SecuredRedirectHandler(application) : application;
+        // Receive the start of a body without a thread, so that slow senders occupy none.
+        Handler eager =
+                new EagerContentHandler(
+                        application,
+                        new RetainedContentLoaderFactory(
+                                InputBudget.SMALL_BODY_BYTES_MAX, -1, false));
+        return isSecure ? new SecuredRedirectHandler(eager) : eager;
     }
 
     private static ServletContextHandler application(
-            Management management, Ticker ticker, boolean isSecure, String sessionCookie) {
+            Management management,
+            Ticker ticker,
+            boolean isSecure,
+            String sessionCookie,
+            AnonymousConnections anonymous) {
         ServletContextHandler context =
                 new ServletContextHandler("/", ServletContextHandler.SESSIONS);
         context.setClassLoader(ConsoleServer.class.getClassLoader());
@@ -204,6 +231,9 @@ public final class ConsoleServer {
                 RouteNotFoundError.class,
                 InternalServerError.class);
         initialize(context, new VaadinAppShellInitializer(), AppShell.class);
+        addFilter(context, new ConsoleInputFilter(CurrentUser::isSignedIn, anonymous));
+        // Unless it finds this filter, Jetty adds it before all others.
+        addFilter(context, new WebSocketUpgradeFilter());
         JakartaWebSocketServletContainerInitializer.configure(context, null);
         context.addEventListener(new JSR356WebsocketInitializer());
         context.addServlet(new ServletHolder(new OidcServlet(management)), OidcServlet.PATHS);
@@ -211,12 +241,21 @@ public final class ConsoleServer {
         return context;
     }
 
-    private static void addApi(ServletContextHandler context, HttpApi api, boolean areMetricsOpen) {
-        context.addFilter(new SecurityHeaders(), "/*", EnumSet.of(DispatcherType.REQUEST));
-        FilterHolder prefix = new FilterHolder(new PrefixFilter());
-        prefix.setAsyncSupported(true);
-        context.addFilter(prefix, "/*", EnumSet.of(DispatcherType.REQUEST));
-        ApiServlet servlet = new ApiServlet(api);
+    private static void addFilter(ServletContextHandler context, Filter filter) {
+        FilterHolder holder = new FilterHolder(filter);
+        holder.setName(filter.getClass().getName());
+        holder.setAsyncSupported(true);
+        context.addFilter(holder, "/*", EnumSet.of(DispatcherType.REQUEST));
+    }
+
+    private static void addApi(
+            ServletContextHandler context,
+            HttpApi api,
+            AnonymousConnections anonymous,
+            boolean areMetricsOpen) {
+        addFilter(context, new SecurityHeaders());
+        addFilter(context, new PrefixFilter());
+        ApiServlet servlet = new ApiServlet(api, anonymous);
         context.addServlet(new ServletHolder(servlet), "/api/v1/*");
         ServletHolder monitoring =
                 new ServletHolder(
@@ -238,6 +277,8 @@ public final class ConsoleServer {
         holder.setInitOrder(1);
         holder.setInitParameter(InitParameters.SERVLET_PARAMETER_PRODUCTION_MODE, "true");
         holder.setInitParameter(InitParameters.I18N_PROVIDER, Texts.class.getName());
+        holder.setInitParameter(
+                ApplicationConfig.ATMOSPHERE_INTERCEPTORS, OneWayPush.class.getName());
         return holder;
     }
 

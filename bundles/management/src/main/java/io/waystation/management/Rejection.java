@@ -48,6 +48,12 @@ public enum Rejection {
             Reason.FAILED,
             "The token cannot be verified, because the identity provider is unavailable. Try again"
                     + " later"),
+    BUSY(Reason.FAILED, "The node is busy with other requests; retry later"),
+    REQUEST_SIZE(Reason.INVALID, "The request is larger than {0}"),
+    REQUEST_RATE(Reason.INVALID, "The request arrived at less than {0} KiB per second"),
+    REQUEST_MEMORY(
+            Reason.INVALID,
+            "The request needs more than {0} of memory; split it, or give the node a larger heap"),
     EXTERNAL_PASSWORD(Reason.INVALID, "Change your password at your identity provider"),
     ALREADY_SET_UP(Reason.CONFLICT, "An administrator already exists; sign in instead"),
     LAST_ADMINISTRATOR(Reason.INVALID, "The last administrator cannot be removed or demoted"),

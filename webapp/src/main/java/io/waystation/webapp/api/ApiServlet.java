@@ -6,6 +6,7 @@ import io.waystation.management.api.ApiRequest;
 import io.waystation.management.api.ApiResponse;
 import io.waystation.management.api.HttpApi;
 import io.waystation.management.service.Operator;
+import io.waystation.webapp.input.AnonymousConnections;
 
 import jakarta.servlet.http.HttpServlet;
 import jakarta.servlet.http.HttpServletRequest;
@@ -25,8 +26,10 @@ public final class ApiServlet extends HttpServlet {
     private static final String BEARER = "Bearer ";
 
     private final transient HttpApi api;
+    private final transient AnonymousConnections connections;
 
-    public ApiServlet(HttpApi api) {
+    public ApiServlet(HttpApi api, AnonymousConnections connections) {
+        this.connections = connections;
         this.api = api;
     }
 
@@ -62,7 +65,8 @@ public final class ApiServlet extends HttpServlet {
                 new ApiRequest(request.getMethod(), path, query, request.getRemoteAddr()),
                 token(request),
                 request.getInputStream(),
-                target);
+                target,
+                () -> connections.exempt(request));
     }
 
     /** Authenticates a request by its session token or API token. */

@@ -11,6 +11,7 @@ import com.vaadin.flow.server.VaadinSession;
 import com.vaadin.flow.server.WrappedSession;
 
 import io.waystation.management.ManagementException;
+import io.waystation.management.Role;
 import io.waystation.management.oidc.OidcSession;
 import io.waystation.management.service.Management;
 import io.waystation.management.service.Operator;
@@ -93,6 +94,17 @@ public final class CurrentUser {
         operator.startPolling();
         session.setAttribute(Operator.class, operator);
         session.setAttribute(OidcSession.class, null);
+        session.getSession().setAttribute(Operator.class.getName(), operator);
+    }
+
+    /** Returns whether an HTTP session has a signed-in user. It does not take Vaadin's lock. */
+    public static boolean isSignedIn(HttpSession session) {
+        try {
+            return session.getAttribute(Operator.class.getName()) instanceof Operator operator
+                    && operator.role().includes(Role.VIEWER);
+        } catch (ManagementException | IllegalStateException ended) {
+            return false;
+        }
     }
 
     /** Resets the idle timeout after the user's input. Forgets a user whose session has ended. */

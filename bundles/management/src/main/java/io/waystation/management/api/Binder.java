@@ -36,6 +36,9 @@ import java.util.stream.Stream;
 record Binder(boolean isLenient) {
     private static final int NUMBER_CHARS_MAX = 40;
 
+    /** The input budget counts the items of an array, but not those within a string. */
+    private static final int SEPARATED_ITEMS_MAX = 10_000;
+
     /**
      * Matches misspellings of the {@code preview} field. Ignoring such a field would apply a change
      * that the caller wanted to preview.
@@ -180,16 +183,22 @@ record Binder(boolean isLenient) {
         Collection<Object> items =
                 type.hasRawClass(Set.class) ? new LinkedHashSet<>() : new ArrayList<>();
         Stream<? extends JsonNode> elements =
-                value.isArray()
-                        ? value.valueStream()
-                        : Stream.of(
-                                        scalar(name, value, "an array or a comma-separated string")
-                                                .split(","))
-                                .map(String::strip)
-                                .filter(text -> !text.isEmpty())
-                                .map(TextNode::valueOf);
+                value.isArray() ? value.valueStream() : separatedItems(name, value);
         elements.forEach(element -> items.add(convert(name, element, type.getContentType())));
         return items;
+    }
+
+    private static Stream<TextNode> separatedItems(String name, JsonNode value) {
+        String[] items =
+                scalar(name, value, "an array or a comma-separated string")
+                        .split(",", SEPARATED_ITEMS_MAX + 1);
+        if (items.length > SEPARATED_ITEMS_MAX) {
+            throw mustBe(name, "an array if it has more than " + SEPARATED_ITEMS_MAX + " items");
+        }
+        return Stream.of(items)
+                .map(String::strip)
+                .filter(text -> !text.isEmpty())
+                .map(TextNode::valueOf);
     }
 
     private Map<Object, Object> map(String name, JsonNode value, JavaType type) {

@@ -3,6 +3,8 @@ package io.waystation.management.api;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Role;
+import io.waystation.management.input.InputBudget;
+import io.waystation.management.input.Reservation;
 import io.waystation.management.rpc.NodeCall;
 import io.waystation.management.rpc.NodeCalls;
 import io.waystation.management.service.Management;
@@ -29,6 +31,9 @@ final class Forwarder {
      */
     private static final int BODY_BYTES_MAX = 10 << 20;
 
+    /** The heap that encoding or decoding a message between nodes takes, per byte of its body. */
+    private static final long ENCODED_COPIES = 5;
+
     private static final NodeCall<Request, Response> CALL =
             new NodeCall<>("api.forward", Request.class, Response.class, Duration.ofMinutes(5));
 
@@ -46,9 +51,16 @@ final class Forwarder {
         calls.serve(CALL, this::serve);
     }
 
-    void forward(String node, Operator operator, ApiRequest head, byte[] body, ApiResponse response)
+    void forward(
+            String node,
+            Operator operator,
+            ApiRequest head,
+            byte[] body,
+            Reservation memory,
+            ApiResponse response)
             throws IOException {
         checkSize(body.length);
+        memory.add(ENCODED_COPIES * body.length);
         operator.keepAlive();
         Response result =
                 calls.call(
@@ -68,12 +80,13 @@ final class Forwarder {
                 management.delegate(request.user(), request.role(), request.head().address());
         Route route = Routes.find(request.head());
         Buffer buffer = new Buffer();
-        try {
-            route.run(
-                    Routes.target(route, operator),
-                    request.head(),
-                    Base64.getDecoder().decode(request.body()),
-                    buffer);
+        try (Reservation memory = InputBudget.ofProcess().admit()) {
+            memory.add(ENCODED_COPIES * request.body().length());
+            byte[] body = Base64.getDecoder().decode(request.body());
+            if (!route.isUpload()) {
+                memory.addJsonTree(body);
+            }
+            route.run(Routes.target(route, operator), request.head(), body, buffer);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -3,6 +3,8 @@ package io.waystation.management.api;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.diagnostics.Diagnostics;
+import io.waystation.management.input.InputBudget;
+import io.waystation.management.input.Reservation;
 import io.waystation.management.jms.JmsDestination;
 import io.waystation.management.jms.JmsManagement;
 import io.waystation.management.plugin.PluginFile;
@@ -67,8 +69,30 @@ public final class HttpApi {
      */
     public void serve(ApiRequest request, String token, InputStream body, ApiResponse response)
             throws IOException {
+        serve(request, token, body, response, () -> {});
+    }
+
+    /** Serves one request, and runs {@code onAuthenticated} before it reads a known user's body. */
+    public void serve(
+            ApiRequest request,
+            String token,
+            InputStream body,
+            ApiResponse response,
+            Runnable onAuthenticated)
+            throws IOException {
         try {
-            dispatch(request, token, body, response);
+            Route route = Routes.find(request);
+            if (Routes.isPublic(route)) {
+                servePublic(route, token, request, body, response);
+            } else {
+                Operator operator = authenticate(token, request.address());
+                // This also rejects a session that has ended.
+                boolean isAllowed = operator.may(Routes.action(route));
+                onAuthenticated.run();
+                int bytesMax =
+                        isAllowed && route.isUpload() ? PluginFile.BYTES_MAX : BODY_BYTES_MAX;
+                serveUser(route, operator, request, body, bytesMax, response);
+            }
         } catch (ManagementException e) {
             response.error(e);
         } catch (RuntimeException e) {
@@ -79,28 +103,35 @@ public final class HttpApi {
         }
     }
 
-    private void dispatch(ApiRequest request, String token, InputStream in, ApiResponse response)
+    private void servePublic(
+            Route route, String token, ApiRequest request, InputStream in, ApiResponse response)
             throws IOException {
-        Route route = Routes.find(request);
-        if (Routes.isPublic(route)) {
+        try (Reservation memory = InputBudget.ofProcess().admitAnonymous()) {
             route.run(
                     new PublicApi(management, tokens, token, request.address()),
                     request,
-                    read(in, BODY_BYTES_MAX),
+                    memory.readJson(in, InputBudget.SMALL_BODY_BYTES_MAX),
                     response);
-            return;
         }
-        Operator operator = authenticate(token, request.address());
-        // The result only selects the larger body limit for uploads. Call may() for every route
-        // anyway, because it also rejects an invalid session.
-        boolean isAllowed = operator.may(Routes.action(route));
-        byte[] body =
-                read(in, isAllowed && route.isUpload() ? PluginFile.BYTES_MAX : BODY_BYTES_MAX);
-        String node = request.query().getOrDefault(Forwarder.PARAMETER, management.nodeId());
-        if (node.equals(management.nodeId()) || isRestrictedLink(route, operator, body)) {
-            route.run(Routes.target(route, operator), request, body, response);
-        } else {
-            forwarder.forward(node, operator, request, body, response);
+    }
+
+    private void serveUser(
+            Route route,
+            Operator operator,
+            ApiRequest request,
+            InputStream in,
+            int bytesMax,
+            ApiResponse response)
+            throws IOException {
+        try (Reservation memory = InputBudget.ofProcess().admit()) {
+            byte[] body =
+                    route.isUpload() ? memory.read(in, bytesMax) : memory.readJson(in, bytesMax);
+            String node = request.query().getOrDefault(Forwarder.PARAMETER, management.nodeId());
+            if (node.equals(management.nodeId()) || isRestrictedLink(route, operator, body)) {
+                route.run(Routes.target(route, operator), request, body, response);
+            } else {
+                forwarder.forward(node, operator, request, body, memory, response);
+            }
         }
     }
 
@@ -118,14 +149,5 @@ public final class HttpApi {
                                 field ->
                                         field.getKey()
                                                 .equalsIgnoreCase(JmsDestination.ROCKETMQ_TOPIC));
-    }
-
-    private static byte[] read(InputStream in, int bytesMax) throws IOException {
-        byte[] bytes = in.readNBytes(bytesMax + 1);
-        if (bytes.length > bytesMax) {
-            throw new ManagementException(
-                    Reason.INVALID, "The request is larger than " + (bytesMax >> 20) + " MiB");
-        }
-        return bytes;
     }
 }

@@ -34,6 +34,9 @@ public final class Passwords {
     private static final int SALT_BYTES = 16;
     private static final int HASH_BITS = 256;
 
+    /** Keeps a flood of passwords from occupying all the requests that anonymous users may have. */
+    private static final int WAITING_CHECKS_MAX = 40;
+
     /** Serializes hashing, so that a flood of sign-ins occupies only one processor. */
     private final Semaphore hashingPermit = new Semaphore(1, true);
 
@@ -74,8 +77,13 @@ public final class Passwords {
     /**
      * Returns whether the password matches the hash. The check takes the same time whether or not
      * it matches.
+     *
+     * @throws ManagementException FAILED if too many checks are waiting
      */
     boolean matches(String password, String hash) {
+        if (hashingPermit.getQueueLength() >= WAITING_CHECKS_MAX) {
+            throw Rejection.BUSY.exception();
+        }
         String[] parts = hash.split("\\$", -1);
         if (parts.length != 4 || !parts[0].equals(KIND)) {
             throw new IllegalStateException("unsupported password hash format");

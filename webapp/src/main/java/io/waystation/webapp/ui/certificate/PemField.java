@@ -5,9 +5,9 @@ import com.vaadin.flow.component.html.Div;
 import com.vaadin.flow.component.html.Span;
 import com.vaadin.flow.component.textfield.TextArea;
 import com.vaadin.flow.component.upload.Upload;
-import com.vaadin.flow.server.streams.UploadHandler;
 
 import io.waystation.management.certificate.ClientCertificateActions;
+import io.waystation.webapp.input.FileReceiver;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.ErrorMessages;
 
@@ -24,17 +24,16 @@ final class PemField extends Div {
     PemField() {
         Upload upload =
                 new Upload(
-                        UploadHandler.inMemory((meta, bytes) -> receive(meta.fileName(), bytes)));
+                        new FileReceiver(
+                                ClientCertificateActions.FILE_BYTES_MAX,
+                                this::receive,
+                                (_, e) -> refuse(ErrorMessages.text(this, e))));
         upload.setId("upload");
         upload.setUploadButton(new Button(getTranslation("certificates.choose")));
         upload.setDropLabel(new Span(getTranslation("certificates.drop")));
         upload.setMaxFiles(1);
         upload.setMaxFileSize(ClientCertificateActions.FILE_BYTES_MAX);
-        upload.addFileRejectedListener(
-                _ -> {
-                    forgetFile();
-                    ErrorMessages.show(text, getTranslation("certificates.tooLarge"));
-                });
+        upload.addFileRejectedListener(_ -> refuse(getTranslation("certificates.tooLarge")));
         upload.addAllFinishedListener(_ -> upload.clearFileList());
         chosen.setId("chosen-file");
         text.setId("pem-text");
@@ -55,6 +54,11 @@ final class PemField extends Div {
         text.clear();
         text.setInvalid(false);
         chosen.setText(getTranslation("certificates.chosen", ConsoleView.abbreviate(name)));
+    }
+
+    private void refuse(String reason) {
+        forgetFile();
+        ErrorMessages.show(text, reason);
     }
 
     private void forgetFile() {

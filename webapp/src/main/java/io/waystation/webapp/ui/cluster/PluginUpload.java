@@ -5,9 +5,9 @@ import com.vaadin.flow.component.html.Div;
 import com.vaadin.flow.component.html.Paragraph;
 import com.vaadin.flow.component.html.Span;
 import com.vaadin.flow.component.upload.Upload;
-import com.vaadin.flow.server.streams.UploadHandler;
 
 import io.waystation.management.plugin.PluginFile;
+import io.waystation.webapp.input.FileReceiver;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.ErrorMessages;
 
@@ -28,8 +28,10 @@ final class PluginUpload extends Div {
     PluginUpload(ConsoleView view, Consumer<byte[]> accept) {
         Upload upload =
                 new Upload(
-                        UploadHandler.inMemory(
-                                (file, bytes) -> receive(view, file.fileName(), bytes, accept)));
+                        new FileReceiver(
+                                PluginFile.BYTES_MAX,
+                                (name, bytes) -> receive(view, name, bytes, accept),
+                                (name, e) -> refuse(name, ErrorMessages.text(view, e))));
         upload.setId("upload");
         upload.setUploadButton(new Button(getTranslation("plugins.upload")));
         upload.setDropLabel(new Span(getTranslation("plugins.drop")));
