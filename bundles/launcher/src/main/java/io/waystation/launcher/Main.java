@@ -38,6 +38,7 @@ import io.waystation.launcher.cli.node.VersionCommand;
 import io.waystation.launcher.cli.security.ClientCertificateCommand;
 import io.waystation.launcher.cli.security.TlsCommand;
 import io.waystation.launcher.cli.security.TokenCommand;
+import io.waystation.launcher.cli.security.UserCommand;
 import io.waystation.launcher.cli.setup.JoinCommand;
 import io.waystation.launcher.cli.setup.SetupCommand;
 import io.waystation.launcher.home.AlreadyRunningException;
@@ -91,6 +92,7 @@ import java.util.Optional;
             SetupCommand.class,
             JoinCommand.class,
             SetupCodeCommand.class,
+            UserCommand.class,
             TokenCommand.class,
             SupportBundleCommand.class,
             LocalClusterCommand.class,

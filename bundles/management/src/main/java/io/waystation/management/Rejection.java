@@ -55,6 +55,11 @@ public enum Rejection {
             Reason.INVALID,
             "The request needs more than {0} of memory; split it, or give the node a larger heap"),
     EXTERNAL_PASSWORD(Reason.INVALID, "Change your password at your identity provider"),
+    NO_ACCOUNT(Reason.NOT_FOUND, "User {0} does not exist; the administrators are {1}"),
+    LOCAL_RESET_DISABLED(
+            Reason.NOT_ALLOWED,
+            "The setting LOCAL_PASSWORD_RESET is off, so only an administrator can reset a"
+                    + " password"),
     ALREADY_SET_UP(Reason.CONFLICT, "An administrator already exists; sign in instead"),
     LAST_ADMINISTRATOR(Reason.INVALID, "The last administrator cannot be removed or demoted"),
     ROLE_REQUIRED(Reason.NOT_ALLOWED, "This action requires the role {0}"),

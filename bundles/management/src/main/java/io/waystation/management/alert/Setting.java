@@ -60,6 +60,13 @@ public enum Setting {
             _ -> {},
             "Role that may link a JMS destination to a RocketMQ topic, which gives the users of"
                 + " each access to the other. An upgrade from a release without it sets operator."),
+    LOCAL_PASSWORD_RESET(
+            Kind.TEXT,
+            new ValueType.Choice(List.of("on", "off")),
+            "on",
+            _ -> {},
+            "Whether the operating-system user of a node may run 'waystation user reset-password'."
+                    + " If off, only an administrator can replace a lost password."),
     TRUSTED_PROXIES(
             Kind.TEXT,
             TrustedProxies::parse,

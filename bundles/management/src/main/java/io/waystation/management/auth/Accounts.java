@@ -265,6 +265,34 @@ public final class Accounts {
         return find(name).orElseThrow(() -> missing(name));
     }
 
+    /**
+     * Replaces a password without checking the current one, and ends a lockout.
+     *
+     * @param condition checks the stored values, and throws to refuse the change
+     */
+    void resetPassword(String typedName, String password, Consumer<KeyValues> condition) {
+        String name = name(typedName);
+        String hash = passwords.hash(password);
+        store.change(
+                stored -> {
+                    condition.accept(stored);
+                    Account account =
+                            find(stored, name)
+                                    .orElseThrow(
+                                            () ->
+                                                    Rejection.NO_ACCOUNT.exception(
+                                                            name, administrators(stored)));
+                    return put(new Account(name, account.role(), hash, 0, 0, versionAfter(stored)));
+                });
+    }
+
+    private static List<String> administrators(KeyValues stored) {
+        return all(stored).stream()
+                .filter(account -> account.role() == Role.ADMINISTRATOR)
+                .map(Account::name)
+                .toList();
+    }
+
     void remove(String name) {
         store.change(
                 stored -> {
@@ -282,11 +310,7 @@ public final class Accounts {
     }
 
     private static void checkNotLastAdministrator(KeyValues stored, Account account) {
-        boolean isLast =
-                all(stored).stream()
-                        .filter(other -> other.role() == Role.ADMINISTRATOR)
-                        .allMatch(other -> other.name().equals(account.name()));
-        if (account.role() == Role.ADMINISTRATOR && isLast) {
+        if (administrators(stored).equals(List.of(account.name()))) {
             throw Rejection.LAST_ADMINISTRATOR.exception();
         }
     }

@@ -1,13 +1,16 @@
 package io.waystation.management.auth;
 
+import io.waystation.controller.KeyValues;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
 import io.waystation.management.Endpoint;
 import io.waystation.management.ManagementException;
+import io.waystation.management.Rejection;
 import io.waystation.management.Role;
 
 import java.util.List;
+import java.util.function.Predicate;
 
 /** Manages console accounts on behalf of one operator. Thread-safe. */
 public final class Users {
@@ -17,14 +20,23 @@ public final class Users {
     public static final Action SEE_USERS = Action.of("SEE_USERS", Role.ADMINISTRATOR);
     public static final Action ADD_USER = Action.of("ADD_USER", Role.ADMINISTRATOR);
     public static final Action CHANGE_ROLE = Action.of("CHANGE_ROLE", Role.ADMINISTRATOR);
+    public static final Action RESET_PASSWORD =
+            Action.of("RESET_PASSWORD", Role.ADMINISTRATOR).allowedForLocalUser();
     public static final Action REMOVE_USER = Action.of("REMOVE_USER", Role.ADMINISTRATOR);
 
     private final ActionContext context;
     private final Accounts accounts;
+    private final Predicate<KeyValues> allowsLocalReset;
 
-    public Users(ActionContext context, Accounts accounts) {
+    /**
+     * Creates the feature.
+     *
+     * @param allowsLocalReset whether the node's operating-system user may reset passwords
+     */
+    public Users(ActionContext context, Accounts accounts, Predicate<KeyValues> allowsLocalReset) {
         this.context = context;
         this.accounts = accounts;
+        this.allowsLocalReset = allowsLocalReset;
     }
 
     /** Returns all users, sorted by name. */
@@ -47,6 +59,23 @@ public final class Users {
                 CHANGE_ROLE,
                 new Change(seen.name(), seen.role().name(), role.name()),
                 () -> accounts.changeRole(seen, role));
+    }
+
+    @Endpoint(
+            route = "POST /users/{name}/password",
+            action = "RESET_PASSWORD",
+            summary = "Replaces a user's password, and ends their sessions and lockout")
+    public void resetPassword(String name, String password) {
+        context.change(
+                RESET_PASSWORD,
+                new Change(name, "", ""),
+                () -> accounts.resetPassword(name, password, this::checkLocalReset));
+    }
+
+    private void checkLocalReset(KeyValues stored) {
+        if (context.user().equals(Session.LOCAL_USER) && !allowsLocalReset.test(stored)) {
+            throw Rejection.LOCAL_RESET_DISABLED.exception();
+        }
     }
 
     /** Deletes a user. The last administrator cannot be deleted. */

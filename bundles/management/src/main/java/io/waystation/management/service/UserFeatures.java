@@ -6,6 +6,7 @@ import io.waystation.management.acl.KeyUseSurvey;
 import io.waystation.management.acl.NodeAccess;
 import io.waystation.management.alert.Alarms;
 import io.waystation.management.alert.ClusterSettings;
+import io.waystation.management.alert.Setting;
 import io.waystation.management.audit.AuditLog;
 import io.waystation.management.auth.ApiTokenStore;
 import io.waystation.management.auth.ApiTokens;
@@ -187,7 +188,11 @@ final class UserFeatures {
                         .forUser(context, parts.shared(), reader, rollingUpgrades::inProgress);
         pluginActions = new PluginActions(context, parts.extensions());
         plugins = new Plugins(context, parts.plugins().installed(), parts.panels(), parts.ports());
-        users = new Users(context, parts.accounts());
+        users =
+                new Users(
+                        context,
+                        parts.accounts(),
+                        stored -> Setting.LOCAL_PASSWORD_RESET.in(stored).equals("on"));
         apiTokens = new ApiTokens(context, new ApiTokenStore(parts.shared()));
         ldapSignIn = new LdapSignIn(context, parts.shared(), parts.features());
         oidc =

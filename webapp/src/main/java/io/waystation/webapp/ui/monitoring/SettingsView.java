@@ -43,6 +43,7 @@ public final class SettingsView extends ConsoleView {
     private final FormLayout receivers = new FormLayout();
     private final FormLayout masters = new FormLayout();
     private final FormLayout clients = new FormLayout();
+    private final FormLayout accounts = new FormLayout();
     private final FormLayout proxies = new FormLayout();
 
     /** The settings as last loaded, against which changes are detected. */
@@ -61,6 +62,7 @@ public final class SettingsView extends ConsoleView {
         add(new H3(getTranslation("settings.receivers")), receivers);
         add(new H3(getTranslation("settings.masters")), masters);
         add(new H3(getTranslation("settings.clients")), clients);
+        add(new H3(getTranslation("users.title")), accounts);
         add(new H3(getTranslation("settings.proxies")), proxies, new ProxyCheck(this));
     }
 
@@ -71,6 +73,7 @@ public final class SettingsView extends ConsoleView {
             case WEB_HOOK, WEB_HOOK_FORMAT, WEB_HOOK_SECRET -> receivers;
             case MAIL_SERVER, MAIL_TRUST, MAIL_USER, MAIL_PASSWORD, MAIL_FROM, MAIL_TO -> receivers;
             case SPREAD_SECONDS -> masters;
+            case LOCAL_PASSWORD_RESET -> accounts;
             case TRUSTED_PROXIES -> proxies;
             case PROTOCOLS, SOFAMQ_SIGNATURE, JMS_LINK_ROLE -> clients;
         };

@@ -3,6 +3,7 @@ package io.waystation.webapp.ui.security;
 import com.vaadin.flow.component.button.ButtonVariant;
 import com.vaadin.flow.component.icon.VaadinIcon;
 import com.vaadin.flow.component.select.Select;
+import com.vaadin.flow.component.textfield.Autocomplete;
 import com.vaadin.flow.component.textfield.PasswordField;
 import com.vaadin.flow.component.textfield.TextField;
 import com.vaadin.flow.router.Route;
@@ -50,6 +51,7 @@ public final class UsersView extends ConsoleView {
                 .addThemeVariants(ButtonVariant.LUMO_PRIMARY);
         new RowActions<User>(this)
                 .add(Users.CHANGE_ROLE, "change-role", this::changeRole)
+                .add(Users.RESET_PASSWORD, "reset-password", this::resetPassword)
                 .add(Users.REMOVE_USER, "remove-user", this::remove)
                 .appendTo(grid, rows);
         add(grid);
@@ -91,6 +93,18 @@ public final class UsersView extends ConsoleView {
         new Form(this, user.name())
                 .with(role)
                 .open("button.save", () -> operator().users().changeRole(user, role.getValue()));
+    }
+
+    private void resetPassword(User user) {
+        PasswordField password = new PasswordField(getTranslation("account.new"));
+        password.setId("user-password");
+        password.setAutocomplete(Autocomplete.NEW_PASSWORD);
+        password.setHelperText(getTranslation("users.removeHelp"));
+        new Form(this, user.name())
+                .with(password)
+                .open(
+                        "button.reset-password",
+                        () -> operator().users().resetPassword(user.name(), password.getValue()));
     }
 
     private void remove(User user) {
