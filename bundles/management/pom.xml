@@ -72,6 +72,12 @@
       </exclusions>
     </dependency>
     <dependency>
+      <groupId>org.yaml</groupId>
+      <artifactId>snakeyaml</artifactId>
+      <version>2.7</version>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <groupId>com.unboundid</groupId>
       <artifactId>unboundid-ldapsdk</artifactId>
       <version>${unboundid.version}</version>
@@ -128,7 +134,7 @@
             </goals>
             <configuration>
               <includeScope>runtime</includeScope>
-              <includeGroupIds>com.unboundid,org.eclipse.angus,jakarta.mail,jakarta.activation,io.micrometer,io.prometheus,org.hdrhistogram,com.github.victools,com.nimbusds,net.minidev,org.ow2.asm,com.fasterxml</includeGroupIds>
+              <includeGroupIds>org.yaml,com.unboundid,org.eclipse.angus,jakarta.mail,jakarta.activation,io.micrometer,io.prometheus,org.hdrhistogram,com.github.victools,com.nimbusds,net.minidev,org.ow2.asm,com.fasterxml</includeGroupIds>
               <excludeGroupIds>com.fasterxml.jackson</excludeGroupIds>
               <!-- Only the text format is served. -->
               <excludeArtifactIds>prometheus-metrics-exposition-formats</excludeArtifactIds>

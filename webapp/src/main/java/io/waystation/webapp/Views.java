@@ -35,6 +35,7 @@ import io.waystation.webapp.ui.security.SignInView;
 import io.waystation.webapp.ui.security.SyslogView;
 import io.waystation.webapp.ui.security.TlsView;
 import io.waystation.webapp.ui.security.UsersView;
+import io.waystation.webapp.ui.settings.DefinitionsView;
 import io.waystation.webapp.ui.settings.EffectiveSettingsView;
 import io.waystation.webapp.ui.settings.GroupSettingsView;
 import io.waystation.webapp.ui.settings.HistoryView;
@@ -71,6 +72,7 @@ final class Views {
         GroupSettingsView.class,
         EffectiveSettingsView.class,
         HistoryView.class,
+        DefinitionsView.class,
         BackupsView.class,
         RestoreView.class,
         QuarantineView.class,

@@ -48,6 +48,7 @@ final class OperatorTasksTest {
                     "configuration/groups",
                     "configuration/effective",
                     "configuration/history",
+                    "configuration/definitions",
                     "messages?topic=orders",
                     "jms/queue?name=ORDERS.IN",
                     "account",

@@ -30,6 +30,15 @@ public record DeliverySettings(int retriesMax, boolean ordered, String retryDela
         return config.withOrdered(ordered).withRetries(retriesMax, delaysMs());
     }
 
+    /**
+     * Returns these settings as a broker would report them, with {@code 1m} for {@code 60s}.
+     *
+     * @throws ManagementException INVALID if the delays are malformed or out of range
+     */
+    public DeliverySettings normalized() {
+        return new DeliverySettings(retriesMax, ordered, RetryDelays.format(delaysMs()));
+    }
+
     private List<Long> delaysMs() {
         List<Long> delaysMs;
         try {

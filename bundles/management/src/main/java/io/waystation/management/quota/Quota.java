@@ -63,7 +63,8 @@ public record Quota(
                 .formatted(messagesPerSecond, backlogMessages, delaySeconds);
     }
 
-    void check() {
+    /** Throws a {@link ManagementException} (INVALID) unless this quota can be stored. */
+    public void check() {
         require(
                 isNameValid(),
                 kind == Kind.SEND

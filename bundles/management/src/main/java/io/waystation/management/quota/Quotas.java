@@ -29,6 +29,9 @@ public final class Quotas {
     public static final Action PUT_QUOTA = Action.of("PUT_QUOTA", Role.OPERATOR);
     public static final Action DELETE_QUOTA = Action.of("DELETE_QUOTA", Role.OPERATOR);
 
+    /** The maximum number of quotas in a cluster. */
+    public static final int QUOTAS_MAX = StoredQuotas.QUOTAS_MAX;
+
     private final ActionContext context;
     private final KeyValueCache shared;
     private final ClusterFeatures features;
@@ -58,12 +61,18 @@ public final class Quotas {
         return context.read(
                 SEE_QUOTAS,
                 () -> {
-                    List<Quota> quotas =
-                            StoredQuotas.read(shared.current().withPrefix(StoredQuotas.PREFIX));
+                    List<Quota> quotas = configured();
                     Collection<List<ReplicaFacts>> reports =
                             quotas.isEmpty() ? List.of() : reports();
                     return quotas.stream().map(quota -> QuotaStatus.of(quota, reports)).toList();
                 });
+    }
+
+    /** Returns the quotas without asking the brokers for their state. */
+    public List<Quota> configured() {
+        return context.read(
+                SEE_QUOTAS,
+                () -> StoredQuotas.read(shared.current().withPrefix(StoredQuotas.PREFIX)));
     }
 
     private Collection<List<ReplicaFacts>> reports() {

@@ -35,6 +35,7 @@ import io.waystation.management.connect.Cluster;
 import io.waystation.management.connect.ClusterStatus;
 import io.waystation.management.connect.StatusReader;
 import io.waystation.management.connection.Connections;
+import io.waystation.management.definitions.Definitions;
 import io.waystation.management.diagnostics.Diagnostics;
 import io.waystation.management.directory.LdapSignIn;
 import io.waystation.management.jms.JmsManagement;
@@ -352,6 +353,16 @@ public final class Operator {
 
     public Quotas quotas() {
         return features.quotas;
+    }
+
+    public Definitions definitions() {
+        return new Definitions(
+                context,
+                cluster,
+                features.levels,
+                new Definitions.Owners(
+                        topics(), groups(), jms(), jmsPolicies(), quotas(), clientUsers()),
+                brokerGroups());
     }
 
     public Sessions sessions() {

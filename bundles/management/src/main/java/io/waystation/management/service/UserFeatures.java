@@ -57,6 +57,7 @@ import io.waystation.management.topology.TopologyAccess;
 import io.waystation.management.trace.Traces;
 import io.waystation.management.upgrade.RollingUpgrades;
 import io.waystation.management.upgrade.Upgrades;
+import io.waystation.spi.cluster.ClusterFeatures;
 
 import java.util.Set;
 import java.util.function.Supplier;
@@ -101,6 +102,7 @@ final class UserFeatures {
     final OidcConfiguration oidc;
     final ClientUsers clientUsers;
     final Quotas quotas;
+    final ClusterFeatures levels;
     final Connections connections;
     final ClientCertificateActions clientCertificates;
     final TopologyGroups topologyGroups;
@@ -205,6 +207,7 @@ final class UserFeatures {
                         reader,
                         new KeyUseSurvey(parts.nodeCalls(), known),
                         parts.features());
+        levels = parts.features();
         quotas = new Quotas(context, parts.shared(), parts.features(), reader::queryReplicas);
         sessions = new Sessions(context, session, parts.guard(), parts.sessions());
         secrets = new Secrets(context, parts.secrets(), parts.shared());

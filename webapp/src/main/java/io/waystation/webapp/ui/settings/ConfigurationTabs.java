@@ -15,6 +15,7 @@ final class ConfigurationTabs extends Tabs {
         link(current, "groups", GroupSettingsView.class);
         link(current, "effective", EffectiveSettingsView.class);
         link(current, "history", HistoryView.class);
+        link(current, "definitions", DefinitionsView.class);
     }
 
     private void link(Component current, String name, Class<? extends Component> view) {

@@ -8,6 +8,7 @@ import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsError;
 import io.waystation.wire.jms.JmsProtocol;
 import io.waystation.wire.jms.JmsSetting;
+import io.waystation.wire.jms.PolicyRules;
 
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +23,6 @@ import java.util.TreeMap;
  * from the most specific matching policy that sets it, or else from the setting's default.
  */
 public final class Policies {
-    private static final int POLICIES_MAX = 1_000;
 
     private final Rows rows;
     private final FeatureGate gate;
@@ -65,10 +65,10 @@ public final class Policies {
     public void put(Policy policy) {
         gate.require("A JMS policy");
         Stored replaced = byPattern.get(policy.pattern());
-        if (replaced == null && byPattern.size() >= POLICIES_MAX) {
+        if (replaced == null && byPattern.size() >= PolicyRules.POLICIES_MAX) {
             throw JmsError.LIMIT_EXCEEDED.exception(
                     "Policy '%s' was not saved: the broker allows at most %d policies"
-                            .formatted(policy.pattern(), POLICIES_MAX));
+                            .formatted(policy.pattern(), PolicyRules.POLICIES_MAX));
         }
         long id = replaced == null ? rows.nextId() : replaced.id;
         rows.put(Table.POLICY.key(id), policy.toRow());

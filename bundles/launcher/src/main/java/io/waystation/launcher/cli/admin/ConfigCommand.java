@@ -8,6 +8,7 @@ import io.waystation.apiclient.ApiClient;
 import io.waystation.launcher.cli.CommandGroup;
 import io.waystation.launcher.cli.ConsoleCommand;
 import io.waystation.launcher.cli.Table;
+import io.waystation.launcher.cli.config.DefinitionCommands;
 import io.waystation.launcher.cli.config.EffectiveCommand;
 
 import org.jspecify.annotations.Nullable;
@@ -30,7 +31,9 @@ import java.util.TreeMap;
             EffectiveCommand.class,
             ConfigCommand.Set.class,
             ConfigCommand.History.class,
-            ConfigCommand.Rollback.class
+            ConfigCommand.Rollback.class,
+            DefinitionCommands.Export.class,
+            DefinitionCommands.Apply.class
         })
 public final class ConfigCommand extends CommandGroup {
 
