@@ -95,8 +95,7 @@ final class TopicSection implements Section {
 
     private void create(Topic topic) {
         if (links.isLinked(topic.name())) {
-            topics.create(topic);
-            topics.spread(topic.name(), Set.of(links.homeGroup())); // PENDING
+            topics.create(topic, Set.of(links.homeGroup()));
         } else {
             topics.create(topic);
         }

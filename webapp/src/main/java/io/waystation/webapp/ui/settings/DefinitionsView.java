@@ -68,7 +68,7 @@ public final class DefinitionsView extends ConsoleView {
     private void configureUpload() {
         upload.setId("upload");
         upload.setUploadButton(new Button(getTranslation("definitions.upload")));
-        upload.setDropLabel(new Span(getTranslation("certificates.drop")));
+        upload.setDropLabel(new Span(getTranslation("definitions.drop")));
         upload.setMaxFiles(1);
         upload.setMaxFileSize(Definitions.FILE_BYTES_MAX);
         upload.addFileRejectedListener(_ -> showProblem(getTranslation("definitions.tooLarge")));
