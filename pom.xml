@@ -75,6 +75,8 @@
     <test.jvm.flags/>
     <!-- Test JVMs and their nodes end before the optimizing compiler (level 4) has repaid its CPU time. -->
     <test.jitLevel>1</test.jitLevel>
+    <!-- Nodes count at most 1 GiB of a disk as used: all of a test's own small disk, but not what fills the machine's. -->
+    <test.node.flags>-XX:TieredStopAtLevel=${test.jitLevel} -Dwaystation.disk.usedBytesMax=1073741824</test.node.flags>
     <argLine/>
     <maven.test.skip>false</maven.test.skip>
     <!-- The short test tier; the profiles "full" and "suite" override these. -->
@@ -339,9 +341,9 @@
           <version>3.5.4</version>
           <configuration>
             <!-- @{argLine} is the coverage agent's. -->
-            <argLine>@{argLine} ${jvm.flags} -XX:TieredStopAtLevel=${test.jitLevel} ${test.jvm.flags}</argLine>
+            <argLine>@{argLine} ${jvm.flags} ${test.node.flags} ${test.jvm.flags}</argLine>
             <environmentVariables>
-              <WAYSTATION_JVM_OPTIONS>-XX:TieredStopAtLevel=${test.jitLevel}</WAYSTATION_JVM_OPTIONS>
+              <WAYSTATION_JVM_OPTIONS>${test.node.flags}</WAYSTATION_JVM_OPTIONS>
             </environmentVariables>
             <trimStackTrace>false</trimStackTrace>
             <systemPropertyVariables>
