@@ -116,6 +116,7 @@ class Build:
                   "project.version": read_pom(".").findtext("version", None, POM), **children(module, "properties")}
         if suite != "short":
             values |= children(module, "profiles/profile[id='suite']/properties")
+            values |= children(module, f"profiles/profile/activation/property[value='{suite}']/../../properties")
         values |= given
 
         def expand(text):

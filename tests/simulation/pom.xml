@@ -247,7 +247,14 @@
   </dependencies>
   <profiles>
     <profile>
+      <!-- Thousands of seeds repay the optimizing compiler. -->
       <id>full</id>
+      <activation>
+        <property>
+          <name>suite</name>
+          <value>simulation</value>
+        </property>
+      </activation>
       <properties>
         <test.jitLevel>4</test.jitLevel>
       </properties>

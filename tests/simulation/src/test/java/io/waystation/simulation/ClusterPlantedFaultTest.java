@@ -31,6 +31,7 @@ import io.waystation.spi.replication.ReplicaContext;
 import io.waystation.spi.replication.ReplicationStrategy;
 import io.waystation.spi.replication.ZonePolicy;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.nio.ByteBuffer;
@@ -82,6 +83,8 @@ class ClusterPlantedFaultTest {
     }
 
     @Test
+    @Tag("full")
+    @Tag("simulation")
     void detectsUseOfUnconfirmedInSyncSet() {
         assertDetects(
                 Set.of(Rule.ELECTABLE_HAS_ALL, Rule.COMMITTED_NEVER_CHANGES),
@@ -163,6 +166,8 @@ class ClusterPlantedFaultTest {
     }
 
     @Test
+    @Tag("full")
+    @Tag("simulation")
     void detectsControllerAcceptingStaleTerm() {
         assertDetects(
                 Set.of(Rule.ELECTABLE_HAS_ALL, Rule.COMMITTED_NEVER_CHANGES),

@@ -39,7 +39,7 @@ public final class TestPlugin implements BundleActivator {
     private static final Map<String, Consumer<String>> HOOKS = new ConcurrentHashMap<>();
 
     /** Returns a jar that starts on every node. */
-    static byte[] jar(String version) throws IOException {
+    public static byte[] jar(String version) throws IOException {
         return jar(version, Map.of(), _ -> {});
     }
 

@@ -82,16 +82,16 @@ final class DrillTest {
     }
 
     /**
-     * Tests that messages lost in site faults are quarantined. The default build runs one
-     * switchover and one site partition. The long-running test suite runs ten switchovers and ten
-     * site partitions or kills.
+     * Runs ten switchovers and ten site partitions or kills. The short tier has their short forms
+     * in {@code SiteProceduresTest} and {@link DisasterRecoveryTest}.
      */
     @Test
+    @Tag("full")
     @Tag("sites")
     void messagesLostInSiteFaultsAreQuarantined() throws Exception {
         checkSites(
                 "switchover,site-cut,switchover,site-kill,site-cut,switchover,site-kill,switchover",
-                Boolean.getBoolean("waystation.full") ? 20 : 2);
+                20);
     }
 
     @Test
