@@ -110,6 +110,7 @@
     <felix.configadmin.version>1.9.26</felix.configadmin.version>
     <felix.fileinstall.version>3.7.4</felix.fileinstall.version>
     <picocli.version>4.7.7</picocli.version>
+    <snakeyaml.version>2.7</snakeyaml.version>
     <unboundid.version>7.0.6</unboundid.version>
     <angus-mail.version>2.0.5</angus-mail.version>
     <oauth2-oidc-sdk.version>11.39</oauth2-oidc-sdk.version>

@@ -68,7 +68,7 @@
       <!-- Reads RocketMQ's plain_acl.yml. -->
       <groupId>org.yaml</groupId>
       <artifactId>snakeyaml</artifactId>
-      <version>2.7</version>
+      <version>${snakeyaml.version}</version>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

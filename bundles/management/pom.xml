@@ -74,7 +74,7 @@
     <dependency>
       <groupId>org.yaml</groupId>
       <artifactId>snakeyaml</artifactId>
-      <version>2.7</version>
+      <version>${snakeyaml.version}</version>
       <optional>true</optional>
     </dependency>
     <dependency>
