@@ -69,6 +69,26 @@ public final class GroupTopics {
     }
 
     /**
+     * Lists what can be undeleted, as {@link WaystationRequestCode#LIST_DELETED} describes.
+     * Waystation only.
+     */
+    public Map<String, String> deleted() {
+        return admin.invoke(
+                master,
+                Admin.request(WaystationRequestCode.LIST_DELETED),
+                response -> TextTable.decode(response.bodyBytes()));
+    }
+
+    /**
+     * Starts to undo a deletion, which {@link #deleted} lists until that is done. Idempotent.
+     * Waystation only.
+     */
+    public void undelete(long position) {
+        admin.update(
+                master, Admin.request(WaystationRequestCode.UNDELETE).add("position", position));
+    }
+
+    /**
      * Returns the settings of a consumer group, or empty if it does not exist on this broker group.
      */
     public Optional<SubscriptionGroupConfig> consumerGroup(String name) {

@@ -14,6 +14,21 @@ public final class WaystationRequestCode {
     /** The request that counts the dead letters of every consumer group. */
     public static final int COUNT_DEAD_LETTERS = 21611;
 
+    /**
+     * The request that lists the topics and consumer groups that can be undeleted. The response is
+     * a text table. Its key {@code windowMs} says how long a deletion made now could be undone.
+     * Every other key is a deletion's log position, with these values separated by spaces: {@code
+     * TOPIC} or {@code GROUP}, name, time of the deletion, time of its expiry, number of messages,
+     * whether the name is in use, whether it is being undeleted, and the error that delays this.
+     */
+    public static final int LIST_DELETED = 21620;
+
+    /**
+     * The request that starts to undo the deletion at the log position in the field {@code
+     * position}.
+     */
+    public static final int UNDELETE = 21621;
+
     /** The header field that marks an offset commit as an operator's reset, which is audited. */
     public static final String RESET_FIELD = "waystationReset";
 

@@ -54,6 +54,7 @@ public final class Texts implements I18NProvider {
                     "sites",
                     "syslog",
                     "tls",
+                    "undelete",
                     "zones");
 
     private static final Properties ENGLISH = loadAll("");

@@ -126,6 +126,7 @@ public final class AuditFilter implements RequestHandler {
                     RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST ->
                     "PUT_GROUP";
             case RequestCode.DELETE_SUBSCRIPTIONGROUP -> "DELETE_GROUP";
+            case WaystationRequestCode.UNDELETE -> "UNDELETE";
             case RequestCode.INVOKE_BROKER_TO_RESET_OFFSET -> "RESET_OFFSETS";
             case RequestCode.UPDATE_CONSUMER_OFFSET ->
                     request.has(WaystationRequestCode.RESET_FIELD) ? "RESET_OFFSETS" : null;

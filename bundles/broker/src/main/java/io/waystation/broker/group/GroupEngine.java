@@ -19,6 +19,7 @@ import io.waystation.broker.group.lifecycle.ReplicaLifecycle;
 import io.waystation.broker.group.lifecycle.ReplicaView;
 import io.waystation.broker.group.lifecycle.StrategyBinding;
 import io.waystation.broker.group.lifecycle.StrategyEpochs;
+import io.waystation.broker.group.metadata.DeletionLog;
 import io.waystation.broker.group.metadata.LockCommands;
 import io.waystation.broker.group.metadata.LockWriter;
 import io.waystation.broker.group.metadata.OffsetCommands;
@@ -47,6 +48,9 @@ import io.waystation.broker.group.state.GroupState;
 import io.waystation.broker.group.state.GroupView;
 import io.waystation.broker.group.state.Overlay;
 import io.waystation.broker.group.state.PendingState;
+import io.waystation.broker.group.undelete.DeletionHold;
+import io.waystation.broker.group.undelete.UndeleteCommands;
+import io.waystation.broker.group.undelete.UndeleteService;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
@@ -95,6 +99,7 @@ public final class GroupEngine {
     private final PopService pops;
     private final RetentionWriter retention;
     private final PendingWriter pending;
+    private final UndeleteService undelete;
     private final ReplicaLifecycle lifecycle;
     private final CommandQueue commands;
     private final ResetLog resets;
@@ -163,9 +168,7 @@ public final class GroupEngine {
                         this::isHandingOver);
         commands = new CommandQueue(executor, lifecycle, site, pipeline);
         BooleanSupplier isEverySiteAtLevel4 =
-                () ->
-                        environment.features().isEnabled(FeatureLevel.V4)
-                                && site.fence().peerSupports(FeatureLevel.V4);
+                () -> environment.features().isEnabled(FeatureLevel.V4) && peerReadsLevel4();
         settings =
                 new GroupSettings(
                         setup,
@@ -178,6 +181,8 @@ public final class GroupEngine {
         offsets = new OffsetWriter(overlay, pipeline, batchedOffsets, limits, executor, commands);
         resets = new ResetLog(store, pipeline, offsets, environment, commands);
         redeliveries = new RedeliveryLog(store, pipeline, isEverySiteAtLevel4, commands);
+        DeletionLog deletions =
+                new DeletionLog(view, overlay, pipeline, clock, isEverySiteAtLevel4);
         topics =
                 new TopicWriter(
                         () -> settings.rules().topics(),
@@ -185,6 +190,7 @@ public final class GroupEngine {
                         pipeline,
                         offsets,
                         limits,
+                        deletions,
                         listeners.topics()::mayCreateTopic,
                         commands);
         SendWriter sends =
@@ -198,7 +204,7 @@ public final class GroupEngine {
                         () -> settings.rules().pending().transactions(),
                         disk);
         sendQueue = new SendQueue(executor, commands, sends);
-        jmsLog = new JmsLog(store, pipeline, disk, sends, commands);
+        jmsLog = new JmsLog(store, pipeline, disk, sends, commands, isEverySiteAtLevel4);
         replica = new ReplicaView(lifecycle, epochs, site, store, pipeline, sendQueue::queuedBytes);
         locks = new LockWriter(state, overlay, pipeline, clock, commands);
         pops =
@@ -238,12 +244,33 @@ public final class GroupEngine {
                         clock,
                         commands);
 
+        undelete =
+                new UndeleteService(
+                        new UndeleteService.Parts(
+                                view,
+                                overlay,
+                                pipeline,
+                                deletions,
+                                topics,
+                                sends,
+                                resets,
+                                pops,
+                                listeners.topics()),
+                        clock,
+                        retention.clockGuard(),
+                        commands);
+        retention
+                .holds()
+                .put(
+                        "deleted topics and consumer groups",
+                        new DeletionHold(view, settings::retention));
         // The features are always called in this order. The settings precede their users.
         // Sends come next, so that waiting sends get
         // the pipeline capacity that a commit frees. The disk guard precedes retention and pending
         // messages, which use its measurement. Retention precedes pending messages because it
         // starts the clock guard, which transaction checks use.
-        features = new GroupFeatures(settings, sends, locks, pops, disk, retention, pending);
+        features =
+                new GroupFeatures(settings, sends, locks, pops, disk, retention, pending, undelete);
         new PeriodicTasks(executor, lifecycle, site, features).start();
     }
 
@@ -253,6 +280,10 @@ public final class GroupEngine {
 
     public TopicCommands topics() {
         return topics;
+    }
+
+    public UndeleteCommands undelete() {
+        return undelete;
     }
 
     public OffsetCommands offsets() {
@@ -397,6 +428,16 @@ public final class GroupEngine {
 
     private boolean isHandingOver() {
         return replica.isHandingOver();
+    }
+
+    /**
+     * While the other site has reported no level, as after its loss, the content of the log
+     * decides.
+     */
+    private boolean peerReadsLevel4() {
+        return site.fence().peerSupports(FeatureLevel.V1)
+                ? site.fence().peerSupports(FeatureLevel.V4)
+                : state.dataSettings() != null;
     }
 
     private boolean isDiskFullFor(long bytes) {

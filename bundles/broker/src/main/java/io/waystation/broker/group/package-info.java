@@ -51,7 +51,7 @@
  *   <li>{@code state}, {@code batch}: the applied state with its overlay, and the batch pipeline.
  *   <li>{@code lifecycle}, {@code site}: the replica's role and strategy, and the site's role.
  *   <li>{@code metadata}, {@code produce}, {@code pop}, {@code pending}, {@code retention}, {@code
- *       jms}: the features. {@code pending} holds scheduled and half messages.
+ *       undelete}, {@code jms}: the features. {@code pending} holds scheduled and half messages.
  *   <li>{@code alarm}, {@code health}, {@code lineage}: alarms, the disk, and the log's history.
  * </ul>
  *

@@ -6,6 +6,8 @@ import io.waystation.broker.jms.policy.OwnSettings;
 import io.waystation.broker.jms.queue.Browser;
 import io.waystation.broker.jms.queue.BulkTransfer;
 import io.waystation.broker.jms.queue.Catalog;
+import io.waystation.broker.jms.queue.DeletedDestination;
+import io.waystation.broker.jms.queue.DeletedDestinations;
 import io.waystation.broker.jms.queue.Destination;
 import io.waystation.broker.jms.queue.Measurement;
 import io.waystation.broker.jms.queue.QueueStore;
@@ -25,6 +27,7 @@ import io.waystation.wire.jms.JmsFields;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,9 +46,15 @@ final class AdminRequests {
     private final ClientRequests clients;
     private final XaBranches branches;
     private final Bridges bridges;
+    private final DeletedDestinations deleted;
     private final Republisher republisher;
 
-    AdminRequests(QueueStore store, ClientRequests clients, Bridges bridges) {
+    AdminRequests(
+            QueueStore store,
+            ClientRequests clients,
+            Bridges bridges,
+            DeletedDestinations deleted) {
+        this.deleted = deleted;
         this.clients = clients;
         this.republisher = clients.republisher(store);
         this.store = store;
@@ -82,6 +91,8 @@ final class AdminRequests {
                             this::describeDestination);
             case PUT_DESTINATION -> done(() -> put(request));
             case DELETE_DESTINATION -> done(() -> delete(destination(request)));
+            case LIST_DELETED -> listDeleted(cursor);
+            case UNDELETE -> done(() -> deleted.undelete(number(request, "id", 0, Long.MAX_VALUE)));
             case LIST_POLICIES -> policies.list();
             case PUT_POLICY -> done(() -> policies.put(request));
             case DELETE_POLICY -> done(() -> policies.delete(request));
@@ -147,8 +158,35 @@ final class AdminRequests {
 
     private void delete(Destination destination) {
         destination.requireIdle();
+        String link = bridges.topicOf(destination);
         bridges.link(destination, "");
-        catalog.delete(destination);
+        deleted.delete(destination, link);
+    }
+
+    private JmsFields listDeleted(long cursor) {
+        return page(
+                        deleted.from(cursor).stream(),
+                        each -> each.holder().id(),
+                        this::describeDeleted)
+                .with(
+                        JmsField.PROPERTIES,
+                        new HashMap<String, @Nullable Object>(
+                                Map.of("windowMs", deleted.windowMs())));
+    }
+
+    private JmsFields describeDeleted(DeletedDestination item) {
+        Map<String, @Nullable Object> attributes = new LinkedHashMap<>();
+        attributes.put("id", item.holder().id());
+        attributes.put("subscription", item.subscription());
+        attributes.put("deletedAtMs", item.deletedAtMs());
+        attributes.put("expiresAtMs", item.expiresAtMs());
+        attributes.put("messages", item.messages());
+        attributes.put("nameInUse", deleted.isNameInUse(item));
+        attributes.put("restoring", item.isRestoring());
+        attributes.put("rocketmqTopic", item.link());
+        return new JmsFields()
+                .with(JmsField.DESTINATION, item.holder().address())
+                .with(JmsField.PROPERTIES, attributes);
     }
 
     private void unsubscribe(long id) {
@@ -156,11 +194,13 @@ final class AdminRequests {
         if (subscription == null || !isListed(subscription)) {
             throw JmsError.INVALID_DESTINATION.exception("Subscription " + id + " does not exist");
         }
-        catalog.unsubscribe(subscription);
+        deleted.delete(subscription);
     }
 
     private static boolean isListed(Subscription subscription) {
-        return !subscription.destination().address().isQueue() && !subscription.spec().isBridge();
+        return !subscription.destination().address().isQueue()
+                && !subscription.spec().isBridge()
+                && !subscription.isDeleted();
     }
 
     private JmsFields describeDestination(Destination destination) {

@@ -3,6 +3,7 @@ package io.waystation.broker.jms;
 import io.waystation.broker.group.config.GroupSetup;
 import io.waystation.broker.group.jms.JmsPorts;
 import io.waystation.broker.jms.bridge.Bridges;
+import io.waystation.broker.jms.queue.DeletedDestinations;
 import io.waystation.broker.jms.queue.IndexBackfill;
 import io.waystation.broker.jms.queue.QueueStore;
 import io.waystation.broker.jms.queue.QueueSweeper;
@@ -57,6 +58,7 @@ final class JmsMaster {
     private final NodeClock clock;
     private final ClientRequests clients;
     private final QueueSweeper sweeper;
+    private final DeletedDestinations deleted;
     private final BackgroundReads reads;
     private final IndexBackfill backfill;
     private final Bridges bridges;
@@ -100,7 +102,8 @@ final class JmsMaster {
         sweeper = new QueueSweeper(rows, payloads, store.catalog(), queues);
         backfill = new IndexBackfill(store, reads, ports.log());
         bridges = new Bridges(store, ports, clients::publishImported, isInOtherGroup);
-        admin = new AdminRequests(store, clients, bridges);
+        deleted = new DeletedDestinations(store, ports.isClockSuspect());
+        admin = new AdminRequests(store, clients, bridges, deleted);
         checkTimeouts();
     }
 
@@ -203,9 +206,12 @@ final class JmsMaster {
      * Returns the oldest log position that JMS still needs. If message payloads are stored before
      * the requested trim position, schedules them to be copied to the end of the log.
      */
-    long firstNeeded(long trimPosition) {
+    long firstNeeded(long trimPosition, boolean isDiskPressure) {
         long needed = payloads.firstNeeded();
         relocateBefore = needed < trimPosition ? trimPosition : 0;
+        if (isDiskPressure && needed < trimPosition) {
+            deleted.releaseSpace();
+        }
         return Math.min(needed, bridges.firstNeeded());
     }
 
@@ -239,10 +245,11 @@ final class JmsMaster {
         if (relocateBefore > 0 && !payloads.relocateBefore(relocateBefore)) {
             relocateBefore = 0;
         }
+        boolean hasMoreToMerge = deleted.maintain();
         boolean hasMoreToSweep = sweeper.sweep(clock.wallMs());
         queues.reportOverflows(queue -> alarms.raise(overflowed(queue), OVERFLOW_ALARM_MS));
         rows.checkpoint();
-        boolean hasMore = bridges.pump() || hasMoreToSweep || relocateBefore > 0;
+        boolean hasMore = bridges.pump() || hasMoreToMerge || hasMoreToSweep || relocateBefore > 0;
         rows.afterCommit(
                 () -> {
                     isMaintenanceUncommitted = false;

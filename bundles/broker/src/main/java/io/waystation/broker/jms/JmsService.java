@@ -83,8 +83,7 @@ public final class JmsService {
         this.executor = executor;
         this.access = access;
         scanThreads = new ScanThreads(environment, "group-" + ports.setup().group() + "-jms-scan-");
-        ports.trimHolds()
-                .put("unconsumed JMS messages", (wanted, isDiskPressure) -> firstNeeded(wanted));
+        ports.trimHolds().put("unconsumed JMS messages", this::firstNeeded);
     }
 
     /**
@@ -281,9 +280,9 @@ public final class JmsService {
         }
     }
 
-    private long firstNeeded(long trimPosition) {
+    private long firstNeeded(long trimPosition, boolean isDiskPressure) {
         if (master != null) {
-            return master.firstNeeded(trimPosition);
+            return master.firstNeeded(trimPosition, isDiskPressure || log.isDiskFullFor(0));
         }
         return hasState ? 0 : trimPosition;
     }

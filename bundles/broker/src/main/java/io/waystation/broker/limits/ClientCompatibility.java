@@ -51,6 +51,14 @@ public final class ClientCompatibility {
         return request.has(WaystationRequestCode.CONSUMER_FIELD);
     }
 
+    /**
+     * Returns whether a request comes from the Puller API of Waystation's client, which chooses its
+     * offsets.
+     */
+    public static boolean isPuller(RemotingCommand request) {
+        return isOwnClient(request) && !isOwnConsumer(request);
+    }
+
     /** Reports a temporary failure in a form that makes the client try again. */
     public static void fail(
             RemotingChannel channel, RemotingCommand request, int code, String remark) {

@@ -6,6 +6,7 @@ import io.waystation.broker.group.GroupListeners;
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.lifecycle.RoleListener;
 import io.waystation.broker.group.lifecycle.StrategyListener;
+import io.waystation.broker.group.metadata.ResetLog;
 import io.waystation.broker.group.metadata.TopicListener;
 import io.waystation.broker.group.pending.PendingListener;
 import io.waystation.broker.group.pending.TransactionCheck;
@@ -221,6 +222,15 @@ final class BrokerEvents {
             broker.services.sessions().addedQueues().topicsChanged(changed, deleted);
             broker.routes.topics(changed, deleted);
             deleted.forEach(topic -> broker.services.traffic().forget(topic.name()));
+        }
+
+        @Override
+        public void onRestoringOffset(ResetLog.Reset reset) {
+            Parts broker = parts();
+            broker.services
+                    .sessions()
+                    .resets()
+                    .enforce(reset, broker.engine.resets(), broker.services.context().clock());
         }
 
         @Override

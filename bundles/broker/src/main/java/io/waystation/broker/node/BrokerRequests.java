@@ -13,6 +13,7 @@ import io.waystation.broker.remoting.admin.RetentionProcessor;
 import io.waystation.broker.remoting.admin.RuntimeProcessor;
 import io.waystation.broker.remoting.admin.SettingsProcessor;
 import io.waystation.broker.remoting.admin.StatisticsProcessor;
+import io.waystation.broker.remoting.admin.UndeleteProcessor;
 import io.waystation.broker.remoting.consume.AssignmentProcessor;
 import io.waystation.broker.remoting.consume.LockProcessor;
 import io.waystation.broker.remoting.consume.OffsetProcessor;
@@ -48,6 +49,7 @@ final class BrokerRequests implements RequestHandler {
     private final RecallProcessor recalls;
     private final MessageProcessor messages;
     private final SettingsProcessor settings;
+    private final UndeleteProcessor deleted;
     private final StatisticsProcessor statistics;
     private final PopProcessor pops;
     private final AssignmentProcessor assignments;
@@ -84,6 +86,7 @@ final class BrokerRequests implements RequestHandler {
         this.sendBacks = new SendBackProcessor(context, engine.sends());
         this.messages = new MessageProcessor(context);
         this.settings = new SettingsProcessor(context, engine.topics());
+        this.deleted = new UndeleteProcessor(context, engine.undelete());
         this.backlogs = new BacklogProcessor(context, sessions);
         this.statistics = new StatisticsProcessor(context, sessions, backlogs);
         this.offsetResets =
@@ -183,6 +186,8 @@ final class BrokerRequests implements RequestHandler {
             case RequestCode.UPDATE_AND_CREATE_TOPIC -> settings.putTopic(channel, request);
             case RequestCode.UPDATE_AND_CREATE_TOPIC_LIST -> settings.putTopics(channel, request);
             case RequestCode.DELETE_TOPIC_IN_BROKER -> settings.deleteTopic(channel, request);
+            case WaystationRequestCode.LIST_DELETED -> deleted.list(channel, request);
+            case WaystationRequestCode.UNDELETE -> deleted.undelete(channel, request);
             case RequestCode.GET_TOPIC_CONFIG -> settings.topic(channel, request);
             case RequestCode.GET_ALL_TOPIC_CONFIG -> settings.topics(channel, request);
             case RequestCode.GET_SYSTEM_TOPIC_LIST_FROM_BROKER ->

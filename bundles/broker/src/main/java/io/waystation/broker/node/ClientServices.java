@@ -97,7 +97,7 @@ final class ClientServices implements AutoCloseable {
                 new PullProcessor(
                         context, engine.offsets(), engine.master(), sessions, expiry::start);
         pops = new PopProcessor(context, engine.pops(), sessions, expiry::start);
-        redelivery = new PopRedelivery(context, engine.alarms(), engine.pops());
+        redelivery = new PopRedelivery(context, engine.alarms(), engine.pops(), engine.offsets());
         transactions = new TransactionProcessor(context, engine.pending(), sessions);
         deduplicator = new SendDeduplicator(engine.view(), engine.master(), storeHost, clock);
         forwarder =

@@ -9,6 +9,7 @@ import io.waystation.spi.store.StateTable;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
 import io.waystation.wire.ResponseCode;
+import io.waystation.wire.WaystationRequestCode;
 import io.waystation.wire.net.RemotingChannel;
 import io.waystation.wire.net.RequestHandler;
 
@@ -48,7 +49,8 @@ record DrainFilter(BrokerContext context, JmsLog log, RequestHandler next)
         return switch (code) {
             case RequestCode.SEND_MESSAGE,
                     RequestCode.SEND_MESSAGE_V2,
-                    RequestCode.SEND_BATCH_MESSAGE ->
+                    RequestCode.SEND_BATCH_MESSAGE,
+                    WaystationRequestCode.UNDELETE ->
                     true;
             default -> false;
         };

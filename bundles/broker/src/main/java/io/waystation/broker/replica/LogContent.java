@@ -100,6 +100,7 @@ public final class LogContent {
                 || hasRows(
                         new byte[] {StateKeys.TIMER},
                         new byte[] {StateKeys.HALF},
+                        new byte[] {StateKeys.DELETION},
                         Table.PAYLOAD.key());
     }
 

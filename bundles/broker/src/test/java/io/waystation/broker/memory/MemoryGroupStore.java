@@ -40,7 +40,7 @@ public final class MemoryGroupStore implements GroupStore {
             new ConcurrentSkipListMap<>(Arrays::compareUnsigned);
     private final ConcurrentSkipListMap<Long, IndexedMessage> byPosition =
             new ConcurrentSkipListMap<>();
-    private final ConcurrentSkipListMap<Long, OtherEntry> others = new ConcurrentSkipListMap<>();
+    private final ConcurrentSkipListMap<Long, EntryBody> bodies = new ConcurrentSkipListMap<>();
     private volatile long appliedIndex;
     private volatile long appliedPosition;
     private volatile long trimmedPosition;
@@ -50,7 +50,7 @@ public final class MemoryGroupStore implements GroupStore {
     private record IndexedMessage(long timeMs, long offset, ByteBuffer entry, List<Long> keys) {}
 
     /** A log entry that is not a message. */
-    private record OtherEntry(int kind, ByteBuffer body) {}
+    private record EntryBody(int kind, ByteBuffer body) {}
 
     public MemoryGroupStore() {
         this(new MemoryLog());
@@ -118,11 +118,8 @@ public final class MemoryGroupStore implements GroupStore {
             while (entries.next()) {
                 if (entries.kind() == EntryKind.MESSAGE) {
                     index(entries, record.storeTimeMs());
-                } else {
-                    others.put(
-                            entries.position(),
-                            new OtherEntry(entries.kind(), copy(entries.body())));
                 }
+                bodies.put(entries.position(), new EntryBody(entries.kind(), copy(entries.body())));
             }
             appliedPosition = record.endPosition();
         }
@@ -210,7 +207,7 @@ public final class MemoryGroupStore implements GroupStore {
     public void trim(long position) {
         trimmedPosition = position;
         byPosition.headMap(position).clear();
-        others.headMap(position).clear();
+        bodies.headMap(position).clear();
         queues.values().forEach(queue -> queue.trim(position));
     }
 
@@ -251,7 +248,7 @@ public final class MemoryGroupStore implements GroupStore {
 
         @Override
         public boolean entryAt(long position, int kind, Consumer<ByteBuffer> body) {
-            OtherEntry found = others.get(position);
+            EntryBody found = bodies.get(position);
             if (found == null || found.kind != kind) {
                 return false;
             }

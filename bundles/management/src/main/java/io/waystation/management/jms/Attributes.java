@@ -8,16 +8,16 @@ import java.util.Objects;
 /**
  * Provides access by name to the attributes of one list item in a broker's JMS management response.
  */
-record Attributes(JmsFields item) {
-    long number(String name) {
+public record Attributes(JmsFields item) {
+    public long number(String name) {
         return ((Number) get(name)).longValue();
     }
 
-    String text(String name) {
+    public String text(String name) {
         return get(name).toString();
     }
 
-    boolean flag(String name) {
+    public boolean flag(String name) {
         return Boolean.TRUE.equals(get(name));
     }
 

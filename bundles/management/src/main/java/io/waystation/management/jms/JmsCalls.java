@@ -18,12 +18,13 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /** Sends management commands to the JMS home group, and translates its errors. Thread-safe. */
-record JmsCalls(Cluster cluster) {
+public record JmsCalls(Cluster cluster) {
 
     /** Returns the items of all pages of a list. */
-    List<JmsFields> list(JmsCommand command, JmsFields request) {
+    public List<JmsFields> list(JmsCommand command, JmsFields request) {
         List<JmsFields> all = new ArrayList<>();
         do {
             JmsFields page = call(command, request);
@@ -38,22 +39,27 @@ record JmsCalls(Cluster cluster) {
      */
     Map<JmsAddress, JmsFigures> measure(@Nullable JmsAddress only) {
         Map<JmsAddress, JmsFigures> figures = new HashMap<>();
+        JmsFields request = new JmsFields().with(JmsField.DESTINATION, only);
+        List<JmsFields> items =
+                ifSupported(() -> list(JmsCommand.MEASURE_DESTINATIONS, request), List.of());
+        items.forEach(item -> figures.put(item.get(JmsField.DESTINATION), JmsFigures.of(item)));
+        return figures;
+    }
+
+    /** Returns the result of a call, or the fallback if the master's release lacks the command. */
+    public static <T> T ifSupported(Supplier<T> call, T fallback) {
         try {
-            list(JmsCommand.MEASURE_DESTINATIONS, new JmsFields().with(JmsField.DESTINATION, only))
-                    .forEach(
-                            item ->
-                                    figures.put(
-                                            item.get(JmsField.DESTINATION), JmsFigures.of(item)));
+            return call.get();
         } catch (ManagementException e) {
             if (!(e.getCause() instanceof WaystationException cause
                     && cause.responseCode() == JmsError.UNSUPPORTED.code())) {
                 throw e;
             }
+            return fallback;
         }
-        return figures;
     }
 
-    JmsFields call(JmsCommand command, JmsFields request) {
+    public JmsFields call(JmsCommand command, JmsFields request) {
         try {
             return cluster.admin().jms(command, request);
         } catch (WaystationException e) {
@@ -95,7 +101,7 @@ record JmsCalls(Cluster cluster) {
         return new JmsAddress(addressKind, validName(name));
     }
 
-    static JmsFields withArguments(JmsFields request, Map<String, ?> arguments) {
+    public static JmsFields withArguments(JmsFields request, Map<String, ?> arguments) {
         return request.with(JmsField.PROPERTIES, new HashMap<String, @Nullable Object>(arguments));
     }
 

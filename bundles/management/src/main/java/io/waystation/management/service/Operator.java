@@ -70,6 +70,7 @@ import io.waystation.management.tls.TlsActions;
 import io.waystation.management.topology.GroupLifecycle;
 import io.waystation.management.topology.NodeLifecycle;
 import io.waystation.management.trace.Traces;
+import io.waystation.management.undelete.DeletedObjects;
 import io.waystation.management.upgrade.RollingUpgrades;
 import io.waystation.management.upgrade.Upgrades;
 
@@ -285,6 +286,10 @@ public final class Operator {
 
     public DeadLetters deadLetters() {
         return new DeadLetters(context, cluster, features.topologyGroups);
+    }
+
+    public DeletedObjects deleted() {
+        return new DeletedObjects(context, cluster, features.topologyGroups);
     }
 
     public JmsManagement jms() {

@@ -115,6 +115,12 @@ public final class EntryKind {
     /** The group's data settings, such as its retention limits. Requires feature level 4. */
     public static final int DATA_SETTINGS = 42;
 
+    /**
+     * Records a deleted topic or consumer group so that it can be undeleted. Requires feature level
+     * 4.
+     */
+    public static final int DELETION = 43;
+
     /** A command for a Raft state machine that keeps its own log, separate from the broker's. */
     public static final int COMMAND = 62;
 

@@ -19,8 +19,7 @@ public interface MessageFinder {
     boolean at(long position, MessageSink sink);
 
     /**
-     * Reads the body of a non-message entry at a position. The buffer is valid only during the
-     * call.
+     * Reads the body of an entry at a position. The buffer is valid only during the call.
      *
      * @param kind the expected {@link io.waystation.spi.log.EntryKind}
      * @return false if there is no entry of that kind, or it is not applied or already trimmed

@@ -114,5 +114,18 @@ public enum JmsCommand {
      * Sends the envelope in the request field {@code MESSAGE} to the existing destination in {@code
      * DESTINATION}. A repeated request sends it again.
      */
-    SEND_MESSAGE
+    SEND_MESSAGE,
+
+    /**
+     * Lists the destinations and durable subscriptions that can be undeleted, in the response field
+     * {@code ITEMS}. The response's attribute {@code windowMs} is how long a deletion made now
+     * could be undone; it is 0 below feature level 4.
+     */
+    LIST_DELETED,
+
+    /**
+     * Undoes the deletion that the argument {@code id} identifies. It stays listed until all its
+     * messages are back.
+     */
+    UNDELETE
 }

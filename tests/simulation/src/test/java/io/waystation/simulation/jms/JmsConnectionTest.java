@@ -247,6 +247,7 @@ final class JmsConnectionTest {
         admin.manage(JmsCommand.LIST_DESTINATIONS, new JmsFields())
                 .get(ITEMS)
                 .forEach(each -> admin.manage(JmsCommand.DELETE_DESTINATION, each));
+        node.expireDeletions();
         node.assertEmpty();
     }
 

@@ -113,8 +113,9 @@ final class JmsFormatTest {
                 JmsCommand.REPUBLISH,
                 messages(message(JmsAddress.topic("unsubscribed"), "republished")));
         node.advanceTime(500);
+        // The fixture of JmsUndeleteTest has the tables of feature level 4.
         assertEquals(
-                List.of(Table.DELETED),
+                List.of(Table.DELETED, Table.HOLDER, Table.UNDELETABLE, Table.SUCCESSOR),
                 Stream.of(Table.values()).filter(table -> !node.hasRows(table)).toList());
 
         List<String> records = node.encodedLog();

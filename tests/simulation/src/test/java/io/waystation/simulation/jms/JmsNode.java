@@ -9,6 +9,7 @@ import io.waystation.broker.group.GroupListeners;
 import io.waystation.broker.group.command.Completion;
 import io.waystation.broker.group.command.Refusal;
 import io.waystation.broker.group.config.GroupSetup;
+import io.waystation.broker.group.format.Deletion;
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.health.DiskUsage;
 import io.waystation.broker.group.lifecycle.RoleListener;
@@ -78,6 +79,14 @@ final class JmsNode
     private static final Path DIRECTORY = Path.of("g");
     private static final GroupName GROUP = new GroupName("g");
     private static final NodeId NODE = new NodeId("n");
+    private static final Completion UNOBSERVED =
+            new Completion() {
+                @Override
+                public void committed() {}
+
+                @Override
+                public void refused(Refusal refusal) {}
+            };
 
     final EventLoop loop = new EventLoop();
     final SimulatedClock clock = new SimulatedClock(loop);
@@ -166,16 +175,20 @@ final class JmsNode
     }
 
     void trim(long position) {
-        engine.retention()
-                .trim(
-                        position,
-                        new Completion() {
-                            @Override
-                            public void committed() {}
+        engine.retention().trim(position, UNOBSERVED);
+    }
 
-                            @Override
-                            public void refused(Refusal refusal) {}
-                        });
+    /**
+     * Moves the clock past the time in which a deletion can be undone, and confirms the new time.
+     */
+    void expireDeletions() {
+        clock.jump(Deletion.WINDOW_MS);
+        await(
+                () -> {
+                    // The simulated disk may refuse the confirmation.
+                    engine.retention().resume(UNOBSERVED);
+                    return !hasRows(Table.UNDELETABLE);
+                });
     }
 
     /** Asserts that the JMS state tables contain no leftover rows for any message. */

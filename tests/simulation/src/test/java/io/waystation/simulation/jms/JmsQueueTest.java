@@ -178,6 +178,7 @@ final class JmsQueueTest {
         assertEquals(1_500L, client.attribute(DLQ, "scheduled"));
         assertEquals(3_000, client.transfer(JmsCommand.PURGE, fields(DESTINATION, DLQ)));
         client.manage(JmsCommand.DELETE_DESTINATION, fields(DESTINATION, QUEUE));
+        node.expireDeletions();
         node.crash();
         node.assertEmpty();
     }

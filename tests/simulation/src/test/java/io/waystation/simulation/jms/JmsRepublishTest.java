@@ -121,6 +121,7 @@ final class JmsRepublishTest {
         assertEquals(List.of(chunk + 1), bodies(0, 0).stream().map(String::length).toList());
         client.manage(
                 JmsCommand.DELETE_DESTINATION, new JmsFields().with(JmsField.DESTINATION, QUEUE));
+        node.expireDeletions();
         node.advanceTime(3_000);
         assertFalse(node.hasRows(Table.PAYLOAD));
     }

@@ -58,6 +58,7 @@ final class JmsSelectorScanTest {
         assertTrue(reads.payloadReads < 30, reads.payloadReads + " payloads read");
         assertTrue(reads.rowsScanned < 100, reads.rowsScanned + " rows scanned");
         client.manage(JmsCommand.DELETE_DESTINATION, fields(DESTINATION, QUEUE));
+        node.expireDeletions();
         node.assertEmpty();
     }
 

@@ -11,8 +11,10 @@ import io.waystation.management.jms.EffectiveSetting;
 import io.waystation.management.jms.JmsDestination;
 import io.waystation.management.jms.JmsManagement;
 import io.waystation.management.jms.LinkAccess;
+import io.waystation.management.undelete.DeletedObject;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.Form;
+import io.waystation.webapp.ui.undelete.DeletedDialog;
 
 import java.util.HashMap;
 import java.util.List;
@@ -176,7 +178,12 @@ record DestinationDialogs(ConsoleView view) {
     void delete(JmsDestination destination, Runnable then) {
         view.confirm(
                 view.getTranslation("jms.delete", destination.name()),
-                view.getTranslation("jms.deleteHelp", destination.depth()),
+                DeletedDialog.withUndoNotice(
+                        view,
+                        destination.kind() == DestinationKind.QUEUE
+                                ? DeletedObject.Kind.JMS_QUEUE
+                                : DeletedObject.Kind.JMS_TOPIC,
+                        view.getTranslation("jms.deleteHelp", destination.depth())),
                 () -> {
                     view.operator().jms().delete(destination.kind(), destination.name());
                     then.run();

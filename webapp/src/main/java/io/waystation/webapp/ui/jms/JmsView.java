@@ -8,9 +8,11 @@ import io.waystation.management.jms.DestinationKind;
 import io.waystation.management.jms.JmsManagement;
 import io.waystation.management.jms.JmsPolicies;
 import io.waystation.management.service.Operator;
+import io.waystation.management.undelete.DeletedObject;
 import io.waystation.webapp.ui.LiveView;
 import io.waystation.webapp.ui.MainLayout;
 import io.waystation.webapp.ui.MenuEntry;
+import io.waystation.webapp.ui.undelete.DeletedDialog;
 
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -38,6 +40,11 @@ public final class JmsView extends LiveView<Runnable> {
     public JmsView() {
         super("jms.title");
         DestinationDialogs dialogs = new DestinationDialogs(this);
+        DeletedDialog.addTo(
+                this,
+                DeletedObject.Kind.JMS_QUEUE,
+                DeletedObject.Kind.JMS_TOPIC,
+                DeletedObject.Kind.JMS_SUBSCRIPTION);
         action(
                 JmsManagement.PUT_JMS_DESTINATION,
                 "jms-create-queue",

@@ -2,8 +2,10 @@ package io.waystation.webapp.ui.jms;
 
 import io.waystation.management.jms.JmsManagement;
 import io.waystation.management.jms.JmsSubscription;
+import io.waystation.management.undelete.DeletedObject;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.RowActions;
+import io.waystation.webapp.ui.undelete.DeletedDialog;
 
 /** The subscriptions to JMS topics. */
 final class SubscriptionTable extends JmsTable<JmsSubscription> {
@@ -30,7 +32,10 @@ final class SubscriptionTable extends JmsTable<JmsSubscription> {
     private void unsubscribe(JmsSubscription subscription) {
         confirm(
                 view.getTranslation("jms.delete", subscription.name()),
-                view.getTranslation("jms.deleteHelp", subscription.depth()),
+                DeletedDialog.withUndoNotice(
+                        view,
+                        DeletedObject.Kind.JMS_SUBSCRIPTION,
+                        view.getTranslation("jms.deleteHelp", subscription.depth())),
                 () -> view.operator().jms().unsubscribe(subscription.id()));
     }
 }

@@ -11,6 +11,7 @@ import io.waystation.management.connect.ConsumerGroup;
 import io.waystation.management.messaging.ConsumerGroups;
 import io.waystation.management.messaging.DeliverySettings;
 import io.waystation.management.messaging.Messages;
+import io.waystation.management.undelete.DeletedObject;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.DataGrid;
 import io.waystation.webapp.ui.Form;
@@ -19,6 +20,7 @@ import io.waystation.webapp.ui.MainLayout;
 import io.waystation.webapp.ui.MenuEntry;
 import io.waystation.webapp.ui.RowActions;
 import io.waystation.webapp.ui.Rows;
+import io.waystation.webapp.ui.undelete.DeletedDialog;
 
 /** The list of consumer groups. */
 @Route(value = "groups", layout = MainLayout.class)
@@ -46,6 +48,7 @@ public final class GroupsView extends ConsoleView {
         traffic.addColumns("groups.lag", "groups.perSecond");
         deadLetters.addColumn();
         grid.number("groups.retries", group -> (long) group.retriesMax());
+        DeletedDialog.addTo(this, DeletedObject.Kind.GROUP);
         action(ConsumerGroups.CREATE_GROUP, "create-group", this::create)
                 .addThemeVariants(ButtonVariant.LUMO_PRIMARY);
         new RowActions<ConsumerGroup>(this)
@@ -92,7 +95,8 @@ public final class GroupsView extends ConsoleView {
     private void delete(ConsumerGroup group) {
         confirm(
                 getTranslation("groups.delete", group.name()),
-                getTranslation("groups.deleted"),
+                DeletedDialog.withUndoNotice(
+                        this, DeletedObject.Kind.GROUP, getTranslation("groups.deleted")),
                 () -> {
                     operator().groups().delete(group.name());
                     refresh();

@@ -7,6 +7,7 @@ import com.vaadin.flow.router.Route;
 
 import io.waystation.management.connect.Topic;
 import io.waystation.management.messaging.Topics;
+import io.waystation.management.undelete.DeletedObject;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.DataGrid;
 import io.waystation.webapp.ui.Links;
@@ -14,6 +15,7 @@ import io.waystation.webapp.ui.MainLayout;
 import io.waystation.webapp.ui.MenuEntry;
 import io.waystation.webapp.ui.RowActions;
 import io.waystation.webapp.ui.Rows;
+import io.waystation.webapp.ui.undelete.DeletedDialog;
 
 /** Lists, creates, changes and deletes topics. */
 @Route(value = "topics", layout = MainLayout.class)
@@ -50,6 +52,7 @@ public final class TopicsView extends ConsoleView {
                                 : yesOrNo(topic.writable()));
         all.addValueChangeListener(event -> attempt(this::refresh));
         addToBar(all);
+        DeletedDialog.addTo(this, DeletedObject.Kind.TOPIC);
         action(
                         Topics.CREATE_TOPIC,
                         "create-topic",
@@ -69,7 +72,11 @@ public final class TopicsView extends ConsoleView {
     private void delete(Topic topic) {
         confirm(
                 getTranslation("topics.delete", topic.name()),
-                getTranslation("topics.deleted", operator().topics().previewDelete(topic.name())),
+                DeletedDialog.withUndoNotice(
+                        this,
+                        DeletedObject.Kind.TOPIC,
+                        getTranslation(
+                                "topics.deleted", operator().topics().previewDelete(topic.name()))),
                 () -> {
                     operator().topics().delete(topic.name());
                     refresh();

@@ -97,9 +97,16 @@ public final class PendingMessage {
      * delivered there.
      */
     public Content content() {
-        long[] keys = new long[keyCount()];
-        body.slice(entryAt + KEYS_AT, keys.length * Long.BYTES).asLongBuffer().get(keys);
-        return new Decoder(message()).content(body.getInt(entryAt + TAGS_AT), keys);
+        return contentOf(body.slice(entryAt, body.limit() - entryAt));
+    }
+
+    /** Decodes a whole buffer in the layout of {@link MessageEntry}, as {@link #content} does. */
+    public static Content contentOf(ByteBuffer entry) {
+        long[] keys = new long[entry.getShort(KEY_COUNT_AT)];
+        entry.slice(KEYS_AT, keys.length * Long.BYTES).asLongBuffer().get(keys);
+        int at = MessageEntry.prefixLength(keys.length);
+        return new Decoder(entry.slice(at, entry.limit() - at))
+                .content(entry.getInt(TAGS_AT), keys);
     }
 
     /**

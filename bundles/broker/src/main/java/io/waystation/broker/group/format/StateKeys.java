@@ -21,6 +21,9 @@ public final class StateKeys {
     /** Prefix of consumer groups. Key: the group name. Value: the body of the group's log entry. */
     public static final byte GROUP = 'g';
 
+    /** Prefix of deletions that can be undone. Key: int64 id. Value: see {@link Deletion}. */
+    public static final byte DELETION = 'u';
+
     /** Prefix of consumer offsets. Key: group, 0, int64 queue. Value: int64 offset. */
     public static final byte OFFSET = 'o';
 

@@ -33,6 +33,7 @@ public final class JmsLog {
     private final DiskGuard disk;
     private final CommandDispatcher dispatcher;
     private final SendWriter sends;
+    private final BooleanSupplier isEverySiteAtLevel4;
 
     /**
      * Messages to export from JMS to the first queue of a RocketMQ topic. The topic is created if
@@ -45,7 +46,9 @@ public final class JmsLog {
             BatchPipeline pipeline,
             DiskGuard disk,
             SendWriter sends,
-            CommandDispatcher dispatcher) {
+            CommandDispatcher dispatcher,
+            BooleanSupplier isEverySiteAtLevel4) {
+        this.isEverySiteAtLevel4 = isEverySiteAtLevel4;
         this.sends = sends;
         this.store = store;
         this.pipeline = pipeline;
@@ -71,6 +74,11 @@ public final class JmsLog {
     /** Returns whether this site and its mirror site, if it has one, are at feature level 3. */
     public boolean isEverySiteAtLevel3() {
         return pipeline.isEverySiteAtLevel3();
+    }
+
+    /** Returns whether this site and its mirror site, if it has one, are at feature level 4. */
+    public boolean isEverySiteAtLevel4() {
+        return isEverySiteAtLevel4.getAsBoolean();
     }
 
     /** Returns whether the disk lacks room for new messages of this size. */

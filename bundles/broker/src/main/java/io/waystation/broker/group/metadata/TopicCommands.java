@@ -13,7 +13,7 @@ public interface TopicCommands {
     /** Creates or updates a topic. The topic number in the settings is ignored. */
     void putTopic(TopicSettings settings, Reply<TopicSettings> reply);
 
-    /** Deletes a topic if it exists. Its messages can no longer be read. */
+    /** Deletes a topic if it exists. Its messages cannot be read unless it is undeleted. */
     void deleteTopic(String name, Completion completion);
 
     /** Creates or updates a consumer group, and creates its retry topic if that is missing. */

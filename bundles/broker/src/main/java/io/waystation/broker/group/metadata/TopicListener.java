@@ -12,6 +12,9 @@ public interface TopicListener {
     /** Called when topics were created, updated or deleted. */
     void onTopics(Collection<TopicSettings> changed, Collection<TopicSettings> deleted);
 
+    /** Called before an undelete writes an offset, to which running consumers must then return. */
+    default void onRestoringOffset(ResetLog.Reset reset) {}
+
     /**
      * Returns whether a send may automatically create a topic in this group. It may not if an
      * operator has assigned the topic to other groups.

@@ -33,6 +33,7 @@ public final class TopicWriter implements TopicCommands {
     private final BatchPipeline pipeline;
     private final OffsetWriter offsets;
     private final StateLimits limits;
+    private final DeletionLog deletions;
     private final Predicate<String> mayCreateTopic;
     private final CommandDispatcher dispatcher;
 
@@ -47,6 +48,7 @@ public final class TopicWriter implements TopicCommands {
             BatchPipeline pipeline,
             OffsetWriter offsets,
             StateLimits limits,
+            DeletionLog deletions,
             Predicate<String> mayCreateTopic,
             CommandDispatcher dispatcher) {
         this.rules = rules;
@@ -54,6 +56,7 @@ public final class TopicWriter implements TopicCommands {
         this.pipeline = pipeline;
         this.offsets = offsets;
         this.limits = limits;
+        this.deletions = deletions;
         this.mayCreateTopic = mayCreateTopic;
         this.dispatcher = dispatcher;
     }
@@ -120,13 +123,17 @@ public final class TopicWriter implements TopicCommands {
             pipeline.completeAfterCommit(completion);
             return;
         }
+        BatchBuilder batch = pipeline.open(length(name));
+        delete(batch, topic);
         // Delete the POP retry topics too, so that a new topic of this name does not inherit their
         // messages.
-        for (TopicSettings retries : overlay.popRetryTopics(name)) {
-            write(pipeline.open(length(retries.name())), retries, true);
-        }
-        write(pipeline.open(length(name)), topic, true);
+        overlay.popRetryTopics(name).forEach(retries -> delete(batch, retries));
         pipeline.complete(completion);
+    }
+
+    private void delete(BatchBuilder batch, TopicSettings topic) {
+        deletions.keepTopic(batch, topic);
+        write(batch, topic, true);
     }
 
     /**
@@ -222,9 +229,11 @@ public final class TopicWriter implements TopicCommands {
      * @param deletesOffsets whether to delete its offsets too
      */
     private void doDeleteGroup(String name, boolean deletesOffsets, Completion completion) {
+        BatchBuilder batch = pipeline.open(length(name));
+        deletions.keepGroup(batch, name, deletesOffsets);
         ConsumerGroupSettings group = overlay.group(name);
         if (group != null) {
-            write(pipeline.open(EntryCodec.groupLength(group)), group, true);
+            write(batch, group, true);
         }
         if (deletesOffsets) {
             offsets.deleteAll(name);

@@ -171,8 +171,8 @@ public final class PendingWriter implements PendingCommands, GroupFeature {
         }
         PendingMessage.Content content = message.content();
         BatchBuilder batch = open(content);
-        WritableTopic topic = overlay.open(content.topic());
-        // If the topic was deleted, its scheduled messages are dropped too.
+        WritableTopic topic = overlay.openEvenIfDeleted(content.topic());
+        // Once the deletion of a topic is final, its scheduled messages are dropped too.
         if (topic != null) {
             deliver(batch, topic, content);
         }
@@ -203,7 +203,7 @@ public final class PendingWriter implements PendingCommands, GroupFeature {
             return;
         }
         BatchBuilder batch = open(content);
-        WritableTopic topic = overlay.open(content.topic());
+        WritableTopic topic = overlay.openEvenIfDeleted(content.topic());
         if (command.isCommit()) {
             if (topic == null) {
                 completion.refused(

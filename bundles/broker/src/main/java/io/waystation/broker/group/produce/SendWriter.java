@@ -44,6 +44,7 @@ public final class SendWriter implements GroupFeature {
     private final ArrayDeque<SendCommand> held = new ArrayDeque<>();
     private final DiskGuard disk;
     private long heldBytes;
+    private boolean isPaused;
 
     public SendWriter(
             Overlay overlay,
@@ -69,7 +70,7 @@ public final class SendWriter implements GroupFeature {
      * BUSY} if that queue is full too.
      */
     public void send(SendCommand command) {
-        if (!pipeline.isFull() && held.isEmpty()) {
+        if (mayWrite() && held.isEmpty()) {
             write(command);
         } else if (held.size() < HELD_MAX && heldBytes < HELD_BYTES_MAX) {
             heldBytes += command.bytes();
@@ -82,9 +83,23 @@ public final class SendWriter implements GroupFeature {
     /** Writes queued sends while the pipeline has capacity. Called after a commit. */
     @Override
     public void applied() {
-        while (!held.isEmpty() && !pipeline.isFull()) {
+        while (!held.isEmpty() && mayWrite()) {
             write(takeHeld());
         }
+    }
+
+    /** Queues all sends, as if the pipeline were full, until {@link #resume} is called. */
+    public void pause() {
+        isPaused = true;
+    }
+
+    /** Ends a pause. The next call to {@link #applied} writes the queued sends. */
+    public void resume() {
+        isPaused = false;
+    }
+
+    private boolean mayWrite() {
+        return !isPaused && !pipeline.isFull();
     }
 
     private SendCommand takeHeld() {

@@ -408,6 +408,7 @@ public final class RetentionWriter implements GroupFeature {
         try {
             return StateKeys.exists(store.state(), StateKeys.HALF)
                     || StateKeys.exists(store.state(), JmsEntries.KEY_PREFIX)
+                    || StateKeys.exists(store.state(), StateKeys.DELETION)
                     || unread.hasMessages();
         } catch (WaystationException damaged) {
             return true;

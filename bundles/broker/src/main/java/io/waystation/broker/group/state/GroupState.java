@@ -47,6 +47,7 @@ public final class GroupState {
             Set.of(
                     EntryKind.JMS_STATE,
                     EntryKind.JMS_PAYLOAD,
+                    EntryKind.DELETION,
                     EntryKind.SITE,
                     EntryKind.SITE_SYNC,
                     EntryKind.RETENTION,
@@ -60,6 +61,7 @@ public final class GroupState {
     private final Map<String, Map<Long, Long>> offsets = new ConcurrentHashMap<>();
     private final Map<QueueKey, String> locks = new ConcurrentHashMap<>();
     private final PopState pops = new PopState(this::putOffset);
+    private final DeletionState deletions = new DeletionState();
     private final List<TopicSettings> topicsChanged = new ArrayList<>();
     private final List<TopicSettings> topicsDeleted = new ArrayList<>();
     private final PendingState pending;
@@ -108,6 +110,7 @@ public final class GroupState {
                                 StateKeys.queueKey(key),
                                 new String(value, StandardCharsets.UTF_8)));
         pops.load(table);
+        deletions.load(table);
         byte[] number = table.get(StateKeys.LAST_TOPIC_NUMBER);
         lastTopicNumber = number == null ? 0 : (int) StateKeys.number(number, 0);
         dataSettings = table.get(StateKeys.DATA_SETTINGS);
@@ -181,6 +184,10 @@ public final class GroupState {
 
     public int offsetCount() {
         return offsetCount;
+    }
+
+    DeletionState deletions() {
+        return deletions;
     }
 
     public PopState pops() {
@@ -262,6 +269,7 @@ public final class GroupState {
         switch (entry.kind()) {
             case EntryKind.TOPIC -> applyTopic(entry.body(), changes);
             case EntryKind.CONSUMER_GROUP -> applyGroup(entry.body(), changes);
+            case EntryKind.DELETION -> deletions.apply(entry.body(), changes);
             case EntryKind.CONSUMER_OFFSETS -> applyOffsets(entry.body(), changes);
             case EntryKind.OFFSET_RESET -> ResetEntries.apply(entry.body(), changes);
             case EntryKind.REDELIVERY -> RedeliveryMark.apply(entry.body(), changes);
@@ -310,7 +318,11 @@ public final class GroupState {
     }
 
     private void putTopic(TopicSettings topic) {
-        topics.put(topic.name(), topic);
+        TopicSettings replaced = topics.put(topic.name(), topic);
+        if (replaced != null && replaced.number() != topic.number()) {
+            // An undeleted topic has taken its name back.
+            topicsByNumber.remove(replaced.number());
+        }
         topicsByNumber.put(topic.number(), topic);
     }
 

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
@@ -38,6 +39,11 @@ public final class GroupView {
     /** Returns the topic that a queue belongs to, or null if the topic was deleted. */
     public @Nullable TopicSettings topicOf(long queue) {
         return state.topic((int) (queue >>> Integer.SIZE));
+    }
+
+    /** Returns whether the topic of a queue exists or can be undeleted. */
+    public boolean isLiveOrUndeletable(long queue) {
+        return topicOf(queue) != null || deletions().hasQueue(queue);
     }
 
     public Collection<TopicSettings> topics() {
@@ -82,6 +88,16 @@ public final class GroupView {
      */
     public @Nullable RequestMode requestMode(String group, String topic) {
         return state.pops().mode(group, topic);
+    }
+
+    /** Returns the request modes of a consumer group, by topic. */
+    public List<RequestMode> requestModes(String group) {
+        return state.pops().modes(group);
+    }
+
+    /** Returns the deleted topics and consumer groups that can be undeleted. */
+    public DeletionState deletions() {
+        return state.deletions();
     }
 
     /** Returns whether a consumer group has popped from a queue since its last offset commit. */

@@ -1,6 +1,7 @@
 package io.waystation.broker.group.state;
 
 import io.waystation.broker.group.format.ConsumerGroupSettings;
+import io.waystation.broker.group.format.Deletion;
 import io.waystation.broker.group.format.DueEntry;
 import io.waystation.broker.group.format.PopDelivery;
 import io.waystation.broker.group.format.PopReceipt;
@@ -30,6 +31,7 @@ public final class Overlay {
     private final GroupStore store;
     private final UnappliedMap<String, TopicSettings> topics = new UnappliedMap<>();
     private final UnappliedMap<String, ConsumerGroupSettings> groups = new UnappliedMap<>();
+    private final UnappliedMap<Long, Deletion> deletions = new UnappliedMap<>();
     private final UnappliedMap<QueueKey, Long> offsets = new UnappliedMap<>();
     private final UnappliedMap<QueueKey, String> locks = new UnappliedMap<>();
     private final UnappliedMap<QueueKey, Long> popNext = new UnappliedMap<>();
@@ -64,6 +66,10 @@ public final class Overlay {
 
     public @Nullable ConsumerGroupSettings group(String name) {
         return groups.contains(name) ? groups.get(name) : state.group(name);
+    }
+
+    public @Nullable Deletion deletion(long id) {
+        return deletions.contains(id) ? deletions.get(id) : state.deletions().all().get(id);
     }
 
     /** Returns a consumer group's offset in a queue, or null if it has none. */
@@ -197,6 +203,10 @@ public final class Overlay {
         groups.put(name, settings, position);
     }
 
+    public void putDeletion(long id, @Nullable Deletion deletion, long position) {
+        deletions.put(id, deletion, position);
+    }
+
     public void putOffset(QueueKey key, long offset, long position) {
         offsets.put(key, offset < 0 ? null : offset, position);
         if (popNext(key) != null) {
@@ -248,6 +258,28 @@ public final class Overlay {
     }
 
     /**
+     * Like {@link #open}, but falls back to the last deleted topic of the name that can be
+     * undeleted.
+     */
+    public @Nullable WritableTopic openEvenIfDeleted(String name) {
+        WritableTopic open = open(name);
+        if (open != null) {
+            return open;
+        }
+        return Stream.concat(
+                        deletions.keys().stream().map(deletions::get),
+                        state.deletions().all().descendingMap().values().stream())
+                .flatMap(
+                        deletion ->
+                                Stream.ofNullable(
+                                        deletion == null ? null : deletion.deletedTopic()))
+                .filter(topic -> topic.name().equals(name))
+                .findFirst()
+                .map(WritableTopic::new)
+                .orElse(null);
+    }
+
+    /**
      * Returns the cursor that assigns a queue's offsets, and records that the given batch writes to
      * the queue.
      */
@@ -286,6 +318,7 @@ public final class Overlay {
         }
         topics.undo(position);
         groups.undo(position);
+        deletions.undo(position);
         offsets.undo(position);
         locks.undo(position);
         popNext.undo(position);
@@ -298,6 +331,7 @@ public final class Overlay {
     public void applied(long endPosition) {
         topics.applied(endPosition);
         groups.applied(endPosition);
+        deletions.applied(endPosition);
         offsets.applied(endPosition);
         locks.applied(endPosition);
         popNext.applied(endPosition);
@@ -309,6 +343,7 @@ public final class Overlay {
     public void clear() {
         topics.clear();
         groups.clear();
+        deletions.clear();
         offsets.clear();
         locks.clear();
         popNext.clear();

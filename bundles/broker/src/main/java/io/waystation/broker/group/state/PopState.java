@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -102,6 +104,13 @@ public final class PopState {
     /** Returns the request mode of a consumer group for a topic, or null if none is set. */
     public @Nullable RequestMode mode(String group, String topic) {
         return modes.get(new ModeKey(group, topic));
+    }
+
+    List<RequestMode> modes(String group) {
+        return modes.values().stream()
+                .filter(mode -> mode.group().equals(group))
+                .sorted(Comparator.comparing(RequestMode::topic))
+                .toList();
     }
 
     void apply(int kind, ByteBuffer body, StateChanges changes) {

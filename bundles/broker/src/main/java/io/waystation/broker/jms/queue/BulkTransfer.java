@@ -78,7 +78,7 @@ public final class BulkTransfer {
     public void retry() {
         run(
                 (subscription, message) -> {
-                    Subscription origin = store.catalog().subscription(message.origin());
+                    Subscription origin = store.catalog().liveSubscription(message.origin());
                     if (origin != null) {
                         move(subscription, message, origin);
                     }
@@ -86,7 +86,7 @@ public final class BulkTransfer {
     }
 
     private void move(Subscription subscription, QueuedMessage message, Subscription target) {
-        if (store.catalog().subscription(target.id()) == null) {
+        if (!store.catalog().isLive(target)) {
             throw JmsError.INVALID_DESTINATION.exception(
                     "The "
                             + target.destination().address()
@@ -138,7 +138,7 @@ public final class BulkTransfer {
             Scan.Result result,
             BiConsumer<Subscription, QueuedMessage> action) {
         // The subscription may have been deleted during the scan.
-        boolean exists = store.catalog().subscription(subscriptionId) != null;
+        boolean exists = store.catalog().isLive(subscription);
         for (Scan.Match match : result.matches()) {
             advanceTo(match.position());
             if (exists && match.message().arrival() < arrivedBefore) {

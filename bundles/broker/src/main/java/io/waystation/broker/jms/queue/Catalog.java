@@ -3,6 +3,7 @@ package io.waystation.broker.jms.queue;
 import io.waystation.broker.jms.policy.OwnSettings;
 import io.waystation.broker.jms.policy.Policies;
 import io.waystation.broker.jms.store.FeatureGate;
+import io.waystation.broker.jms.store.Row;
 import io.waystation.broker.jms.store.RowWriter;
 import io.waystation.broker.jms.store.Rows;
 import io.waystation.broker.jms.store.Table;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayDeque;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -46,6 +48,12 @@ public final class Catalog {
     private final Map<String, UserQuota> quotas = new HashMap<>();
     private long selectorChars;
 
+    /** The holders of {@link DeletedDestinations}, which have no name and count toward no limit. */
+    private final Map<Long, Destination> holders = new HashMap<>();
+
+    /** The number of subscriptions that do not belong to a holder. */
+    private int liveSubscriptions;
+
     /** The ids of deleted subscriptions whose messages may not all have been removed yet. */
     final Deque<Long> deleted = new ArrayDeque<>();
 
@@ -60,11 +68,13 @@ public final class Catalog {
         sources = new TopicSources(rows);
         this.createsOnFirstUse = createsOnFirstUse;
         rows.forEach(Table.DESTINATION.key(), row -> register(Destination.read(row, policies)));
+        rows.forEach(Table.HOLDER.key(), row -> registerHolder(Destination.read(row, policies)));
         rows.forEach(
                 Table.SUBSCRIPTION.key(),
                 row -> {
+                    long id = row.number();
                     Destination destination =
-                            Objects.requireNonNull(destinations.get(row.number()));
+                            Objects.requireNonNullElseGet(destinations.get(id), () -> holder(id));
                     register(
                             new Subscription(
                                     row.keyPart(0), destination, SubscriptionSpec.read(row)));
@@ -124,17 +134,23 @@ public final class Catalog {
         if (destination != null) {
             return destination;
         }
-        if (!address.equals(DEAD_LETTERS)) {
-            Limit.DESTINATIONS.check(destinations.size() + 1L);
-            Limit.SUBSCRIPTIONS.check(subscriptions.size() + 1L);
-            Limit.TEMPORARY_DESTINATIONS.check(byOwner.getOrDefault(owner, Set.of()).size() + 1L);
-        }
-        destination = new Destination(rows.nextId(), address, owner, OwnSettings.NONE, policies);
-        rows.insert(Table.DESTINATION.key(destination.id()), destination.toRow());
-        register(destination);
+        destination = createEmpty(address, owner);
         if (address.isQueue()) {
             create(destination, SubscriptionSpec.QUEUE);
         }
+        return destination;
+    }
+
+    private Destination createEmpty(JmsAddress address, long owner) {
+        if (!address.equals(DEAD_LETTERS)) {
+            Limit.DESTINATIONS.check(destinations.size() + 1L);
+            Limit.SUBSCRIPTIONS.check(liveSubscriptions + 1L);
+            Limit.TEMPORARY_DESTINATIONS.check(byOwner.getOrDefault(owner, Set.of()).size() + 1L);
+        }
+        Destination destination =
+                new Destination(rows.nextId(), address, owner, OwnSettings.NONE, policies);
+        rows.insert(Table.DESTINATION.key(destination.id()), destination.toRow());
+        register(destination);
         return destination;
     }
 
@@ -159,6 +175,11 @@ public final class Catalog {
     public void delete(Destination destination) {
         destination.requireIdle();
         List.copyOf(destination.subscriptions).forEach(this::unsubscribe);
+        if (destination.isDeleted) {
+            rows.delete(Table.HOLDER.key(destination.id()));
+            holders.remove(destination.id());
+            return;
+        }
         rows.delete(Table.DESTINATION.key(destination.id()));
         destinations.remove(destination.id());
         byAddress.remove(destination.address());
@@ -166,6 +187,72 @@ public final class Catalog {
         if (owned != null && owned.remove(destination) && owned.isEmpty()) {
             byOwner.remove(destination.owner());
         }
+    }
+
+    Destination holder(long id) {
+        return Objects.requireNonNull(holders.get(id));
+    }
+
+    /** Moves idle subscriptions of a destination to a new holder, which frees their names. */
+    Destination withdraw(Destination from, List<Subscription> withdrawn) {
+        Destination holder =
+                new Destination(
+                        rows.nextId(),
+                        from.address(),
+                        Destination.NO_OWNER,
+                        from.ownSettings(),
+                        policies);
+        rows.insert(Table.HOLDER.key(holder.id()), holder.toRow());
+        registerHolder(holder);
+        for (Subscription subscription : withdrawn) {
+            from.gauge.retire(subscription);
+            sources.suspend(subscription);
+            move(subscription, holder);
+        }
+        return holder;
+    }
+
+    /**
+     * Moves subscriptions of a holder to the destination of its name, which is created if
+     * necessary.
+     */
+    Destination reinstate(Destination holder, List<Subscription> returning) {
+        Destination existing = find(holder.address());
+        long added = returning.size();
+        Limit.SUBSCRIPTIONS.check(liveSubscriptions + added);
+        Limit.TOPIC_SUBSCRIPTIONS.check(
+                added + (existing == null ? 0 : existing.subscriptions.size()));
+        Limit.SELECTOR_CHARS.check(
+                selectorChars
+                        + returning.stream()
+                                .mapToLong(each -> each.spec().selector().text().length())
+                                .sum());
+        sources.requireRoom(returning.stream().flatMap(each -> each.sources.stream()).toList());
+        Destination destination =
+                existing == null ? createEmpty(holder.address(), Destination.NO_OWNER) : existing;
+        for (Subscription subscription : returning) {
+            move(subscription, destination);
+            sources.resume(subscription);
+        }
+        destination.subscriptions.sort(Comparator.comparingLong(Subscription::id));
+        return destination;
+    }
+
+    boolean isLive(Subscription subscription) {
+        return subscriptions.containsKey(subscription.id()) && !subscription.isDeleted();
+    }
+
+    /**
+     * Returns the subscription with an id, or the one that an undelete merged it into; null if
+     * deleted.
+     */
+    @Nullable Subscription liveSubscription(long id) {
+        Subscription subscription = subscription(id);
+        if (subscription != null) {
+            return subscription.isDeleted() ? null : subscription;
+        }
+        Row successor = rows.get(Table.SUCCESSOR.key(id));
+        return successor == null ? null : liveSubscription(successor.number());
     }
 
     public UserQuota quotaOf(String user) {
@@ -182,7 +269,10 @@ public final class Catalog {
         return destinations.tailMap(id).values();
     }
 
-    /** Returns the subscriptions whose id is at least {@code id}, in creation order. */
+    /**
+     * Returns the subscriptions whose id is at least {@code id}, in creation order, including
+     * {@linkplain Subscription#isDeleted deleted} ones.
+     */
     public Collection<Subscription> subscriptionsFrom(long id) {
         return subscriptions.tailMap(id).values();
     }
@@ -200,7 +290,7 @@ public final class Catalog {
      * provided that it has no consumers.
      */
     public Subscription subscribe(Destination topic, SubscriptionSpec spec) {
-        Limit.SUBSCRIPTIONS.check(subscriptions.size() + 1L);
+        Limit.SUBSCRIPTIONS.check(liveSubscriptions + 1L);
         Limit.TOPIC_SUBSCRIPTIONS.check(topic.subscriptions.size() + 1L);
         Limit.SELECTOR_CHARS.check(selectorChars + spec.selector().text().length());
         Subscription replaced = subscription(spec.key());
@@ -230,9 +320,30 @@ public final class Catalog {
                         : subscription.destination().gauge)
                 .retire(subscription);
         subscription.destination().quota().add(-subscription.usedBytes());
-        byKey.remove(subscription.spec().key());
+        leaveDestination(subscription);
+    }
+
+    private void move(Subscription subscription, Destination to) {
+        leaveDestination(subscription);
+        subscription.moveTo(to);
+        rows.put(
+                Table.SUBSCRIPTION.key(subscription.id()),
+                subscription.spec().writeTo(new RowWriter().number(to.id())));
+        register(subscription);
+    }
+
+    private void leaveDestination(Subscription subscription) {
         subscription.destination().subscriptions.remove(subscription);
-        selectorChars -= subscription.spec().selector().text().length();
+        if (!subscription.isDeleted()) {
+            liveSubscriptions--;
+            byKey.remove(subscription.spec().key());
+            selectorChars -= subscription.spec().selector().text().length();
+        }
+    }
+
+    private void registerHolder(Destination holder) {
+        holder.isDeleted = true;
+        holders.put(holder.id(), holder);
     }
 
     private Subscription create(Destination destination, SubscriptionSpec spec) {
@@ -257,6 +368,10 @@ public final class Catalog {
         SubscriptionSpec spec = subscription.spec();
         subscriptions.put(subscription.id(), subscription);
         subscription.destination().subscriptions.add(subscription);
+        if (subscription.isDeleted()) {
+            return;
+        }
+        liveSubscriptions++;
         selectorChars += spec.selector().text().length();
         if (!spec.key().name().isEmpty()) {
             byKey.put(spec.key(), subscription);

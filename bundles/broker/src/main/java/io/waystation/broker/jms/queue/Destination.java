@@ -27,6 +27,10 @@ public final class Destination {
     private final long owner;
     final List<Subscription> subscriptions = new ArrayList<>(1);
     final Gauge gauge = new Gauge();
+
+    /** Whether this is the holder of a {@link DeletedDestination}. */
+    boolean isDeleted;
+
     private final Policies policies;
     private OwnSettings own;
 

@@ -32,13 +32,7 @@ public final class QueueSweeper {
         this.payloads = payloads;
         this.catalog = catalog;
         this.queues = queues;
-        for (Subscription subscription : catalog.subscriptionsFrom(0)) {
-            if (subscription.counters.depth > 0) {
-                subscription.nextDueMs = 0;
-                subscription.nextExpiryMs = 0;
-                queues.timed.add(subscription);
-            }
-        }
+        catalog.subscriptionsFrom(0).forEach(queues::resumeTimers);
     }
 
     /**
@@ -58,7 +52,7 @@ public final class QueueSweeper {
             // Move the subscription to the end of the set, so that a busy one cannot starve the
             // others.
             queues.timed.remove(subscription);
-            if (catalog.subscription(subscription.id()) != null) {
+            if (catalog.isLive(subscription)) {
                 queues.timed.add(subscription);
                 releaseDue(subscription, nowMs, budget);
                 removeExpired(subscription, nowMs, budget);

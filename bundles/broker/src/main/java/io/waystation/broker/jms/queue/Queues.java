@@ -2,6 +2,7 @@ package io.waystation.broker.jms.queue;
 
 import io.waystation.broker.jms.policy.DestinationSettings;
 import io.waystation.broker.jms.store.Payloads;
+import io.waystation.broker.jms.store.Row;
 import io.waystation.broker.jms.store.RowWriter;
 import io.waystation.broker.jms.store.Rows;
 import io.waystation.broker.jms.store.Table;
@@ -61,9 +62,7 @@ public final class Queues {
      * is delayed, at its due time.
      */
     public void enqueue(Subscription subscription, QueuedMessage message, long dueMs) {
-        subscription.counters.depth++;
-        subscription.addBytes(message.bytes());
-        subscription.counters.enqueued++;
+        count(subscription, message);
         QueuedMessage arrived = message.arrivedAs(rows.nextId());
         if (dueMs > clock.wallMs()) {
             schedule(subscription, arrived, dueMs);
@@ -208,6 +207,36 @@ public final class Queues {
     }
 
     /**
+     * Moves the message of an available or scheduled row to another subscription, unchanged and
+     * even if that is full.
+     *
+     * @return the size of the message
+     */
+    int transfer(Subscription source, Row row, Subscription target) {
+        QueuedMessage message = QueuedMessage.read(row);
+        uncount(source, message);
+        count(target, message);
+        if (Table.SCHEDULED.contains(row.key())) {
+            takeScheduled(source, row.key());
+            schedule(target, message, row.keyPart(1));
+        } else {
+            take(source, message);
+            makeAvailable(target, message);
+            saveCounters(target);
+        }
+        return message.bytes();
+    }
+
+    /** Has the sweeper look for a subscription's scheduled and expiring messages. */
+    void resumeTimers(Subscription subscription) {
+        if (subscription.counters.depth > 0) {
+            subscription.nextDueMs = 0;
+            subscription.nextExpiryMs = 0;
+            timed.add(subscription);
+        }
+    }
+
+    /**
      * Deletes the {@link Table#SCHEDULED} row of a message. As with {@link #take}, the caller must
      * store, return or remove the message before the next flush.
      */
@@ -250,6 +279,12 @@ public final class Queues {
         saveCounters(subscription);
         subscription.nextDueMs = Math.min(subscription.nextDueMs, dueMs);
         timed.add(subscription);
+    }
+
+    private static void count(Subscription subscription, QueuedMessage message) {
+        subscription.counters.depth++;
+        subscription.addBytes(message.bytes());
+        subscription.counters.enqueued++;
     }
 
     private void uncount(Subscription subscription, QueuedMessage message) {

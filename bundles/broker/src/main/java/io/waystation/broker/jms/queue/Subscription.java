@@ -22,7 +22,7 @@ public final class Subscription {
     public static final long NO_RANK = -1;
 
     private final long id;
-    private final Destination destination;
+    private Destination destination;
     private final SubscriptionSpec spec;
     final Counters counters = new Counters();
     final Map<Selector, Cursor> cursors = new LinkedHashMap<>();
@@ -57,6 +57,15 @@ public final class Subscription {
 
     public Destination destination() {
         return destination;
+    }
+
+    /** Returns whether this subscription is deleted and can still be undeleted. */
+    public boolean isDeleted() {
+        return destination.isDeleted;
+    }
+
+    void moveTo(Destination other) {
+        destination = other;
     }
 
     public SubscriptionSpec spec() {

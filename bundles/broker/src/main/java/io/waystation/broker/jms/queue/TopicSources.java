@@ -43,7 +43,21 @@ public final class TopicSources {
     void detach(Subscription subscription) {
         if (!subscription.sources.isEmpty()) {
             rows.delete(Table.SOURCES.key(subscription.id()));
+            suspend(subscription);
+        }
+    }
+
+    /** Stops feeding a subscription that is about to be deleted. */
+    void suspend(Subscription subscription) {
+        if (!subscription.isDeleted()) {
             index.remove(subscription.sources, subscription);
+        }
+    }
+
+    /** Feeds a subscription from its sources, unless it is deleted. */
+    void resume(Subscription subscription) {
+        if (!subscription.isDeleted()) {
+            index.add(subscription.sources, subscription);
         }
     }
 
@@ -64,7 +78,7 @@ public final class TopicSources {
 
     private void register(Subscription subscription, List<DestinationPattern> patterns) {
         subscription.sources = patterns;
-        index.add(patterns, subscription);
+        resume(subscription);
     }
 
     /** Starts a row with a list of patterns. */

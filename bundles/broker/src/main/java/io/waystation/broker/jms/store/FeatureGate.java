@@ -23,6 +23,11 @@ public final class FeatureGate {
         return features.isEnabled(FeatureLevel.V3) && log.isEverySiteAtLevel3();
     }
 
+    /** Returns whether the formats of feature level 4 may be written. */
+    public boolean isOpenForLevel4() {
+        return log.isEverySiteAtLevel4();
+    }
+
     /**
      * Refuses a request with {@link JmsError#UNSUPPORTED} unless the gate is open.
      *

@@ -36,6 +36,24 @@ public enum Table {
      * being removed.
      */
     DELETED('g'),
+
+    /**
+     * The nameless destination of subscriptions that can be undeleted. Key and value are as in
+     * {@link #DESTINATION}. Feature level 4.
+     */
+    HOLDER('H'),
+
+    /**
+     * Key: holder id. Value: time of the deletion, name of the subscription if only that was
+     * deleted, linked topic, whether it is being undeleted. Feature level 4.
+     */
+    UNDELETABLE('T'),
+
+    /**
+     * Key: subscription id. Value: the subscription that an undelete merged it into, which takes
+     * its retried dead letters. Feature level 4.
+     */
+    SUCCESSOR('M'),
     /**
      * A JMS connection. Key: the connection id that the client chose, as text. Value: the
      * connection number, connection id, user name, epoch, number of the latest connection attempt,

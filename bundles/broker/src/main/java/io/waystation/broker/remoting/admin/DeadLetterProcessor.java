@@ -1,6 +1,7 @@
 package io.waystation.broker.remoting.admin;
 
 import io.waystation.broker.group.command.Completion;
+import io.waystation.broker.group.command.CompletionBarrier;
 import io.waystation.broker.group.command.Refusal;
 import io.waystation.broker.group.format.MessageDraft;
 import io.waystation.broker.group.format.Names;
@@ -8,7 +9,6 @@ import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.produce.SendCommand;
 import io.waystation.broker.group.produce.SendQueue;
 import io.waystation.broker.remoting.BrokerContext;
-import io.waystation.broker.remoting.CompletionBarrier;
 import io.waystation.broker.remoting.Refusals;
 import io.waystation.broker.remoting.RetryDraft;
 import io.waystation.broker.remoting.session.Sessions;

@@ -1,6 +1,7 @@
 package io.waystation.broker.remoting.admin;
 
 import io.waystation.broker.group.command.Completion;
+import io.waystation.broker.group.command.CompletionBarrier;
 import io.waystation.broker.group.command.Refusal;
 import io.waystation.broker.group.command.Reply;
 import io.waystation.broker.group.format.ConsumerGroupSettings;
@@ -9,7 +10,6 @@ import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.metadata.TopicCommands;
 import io.waystation.broker.limits.ClientCompatibility;
 import io.waystation.broker.remoting.BrokerContext;
-import io.waystation.broker.remoting.CompletionBarrier;
 import io.waystation.broker.remoting.Refusals;
 import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.wire.RemotingCommand;

@@ -2,6 +2,7 @@ package io.waystation.broker.remoting.consume;
 
 import io.waystation.broker.filter.MessageFilter;
 import io.waystation.broker.group.command.Completion;
+import io.waystation.broker.group.command.CompletionBarrier;
 import io.waystation.broker.group.command.Refusal;
 import io.waystation.broker.group.command.Reply;
 import io.waystation.broker.group.format.Names;
@@ -12,7 +13,6 @@ import io.waystation.broker.group.pop.PopCommands;
 import io.waystation.broker.rate.Permits;
 import io.waystation.broker.rate.PollPacer;
 import io.waystation.broker.remoting.BrokerContext;
-import io.waystation.broker.remoting.CompletionBarrier;
 import io.waystation.broker.remoting.Refusals;
 import io.waystation.broker.remoting.session.Sessions;
 import io.waystation.wire.RemotingCommand;

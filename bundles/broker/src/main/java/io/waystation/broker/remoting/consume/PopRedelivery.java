@@ -7,6 +7,7 @@ import io.waystation.broker.group.format.ConsumerGroupSettings;
 import io.waystation.broker.group.format.MessageDraft;
 import io.waystation.broker.group.format.Names;
 import io.waystation.broker.group.format.PopReceipt;
+import io.waystation.broker.group.metadata.OffsetCommands;
 import io.waystation.broker.group.pop.PopCommands;
 import io.waystation.broker.group.pop.PopExpired;
 import io.waystation.broker.group.produce.SendCommand;
@@ -44,9 +45,15 @@ public final class PopRedelivery {
     private final BrokerContext context;
     private final GroupAlarms alarms;
     private final PopCommands popCommands;
+    private final OffsetCommands offsetCommands;
     private final RedeliveryQueue queue = new RedeliveryQueue();
 
-    public PopRedelivery(BrokerContext context, GroupAlarms alarms, PopCommands popCommands) {
+    public PopRedelivery(
+            BrokerContext context,
+            GroupAlarms alarms,
+            PopCommands popCommands,
+            OffsetCommands offsetCommands) {
+        this.offsetCommands = offsetCommands;
         this.context = context;
         this.alarms = alarms;
         this.popCommands = popCommands;
@@ -88,8 +95,17 @@ public final class PopRedelivery {
 
     private void redeliver(PopExpired expired) {
         PopReceipt receipt = expired.receipt();
+        if (context.view().deletions().hasQueue(receipt.queue())) {
+            // Committing the offset ends the open deliveries without acknowledging them, so their
+            // messages are delivered again if the topic is undeleted.
+            offsetCommands.updateOffsetAsync(
+                    receipt.group(),
+                    receipt.queue(),
+                    context.view().offset(receipt.group(), receipt.queue()));
+            return;
+        }
         StoredMessage stored =
-                context.view().topicOf(receipt.queue()) == null ? null : read(receipt);
+                context.view().isLiveOrUndeletable(receipt.queue()) ? read(receipt) : null;
         if (stored == null) {
             // Retention has deleted the message, or its topic was deleted. Nothing can be
             // redelivered, so acknowledge the delivery.

@@ -197,8 +197,7 @@ public final class PullProcessor {
         // group member, and reads at offsets that the application chooses.
         boolean isPuller =
                 reset != null
-                        && ClientCompatibility.isOwnClient(pull.request())
-                        && !ClientCompatibility.isOwnConsumer(pull.request())
+                        && ClientCompatibility.isPuller(pull.request())
                         && sessions.consumers(group) == null;
         return isPuller ? null : reset;
     }

@@ -4,6 +4,7 @@ import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.lifecycle.ReplicaView;
 import io.waystation.broker.group.state.GroupView;
 import io.waystation.spi.env.NodeClock;
+import io.waystation.spi.log.MessageEntry;
 
 import java.util.Collection;
 import java.util.HashMap;
@@ -32,6 +33,9 @@ public final class AddedQueues {
         this.sessions = sessions;
         this.clock = clock;
         view.topics().forEach(topic -> knownQueues.put(topic.number(), topic.readQueues()));
+        view.deletions()
+                .topics()
+                .forEach((number, topic) -> knownQueues.put(number, topic.readQueues()));
     }
 
     /**
@@ -47,7 +51,11 @@ public final class AddedQueues {
                 sessions.subscribers(topic.name()).forEach(group -> start(group, topic, known));
             }
         }
-        deleted.forEach(topic -> knownQueues.remove(topic.number()));
+        if (!deleted.isEmpty()) {
+            knownQueues
+                    .keySet()
+                    .removeIf(number -> !view.isLiveOrUndeletable(MessageEntry.queue(number, 0)));
+        }
     }
 
     private void start(String group, TopicSettings topic, int firstAdded) {

@@ -50,17 +50,26 @@ public final class PendingOffsetResets {
      */
     public void inherit(ResetLog resetLog, GroupView view, NodeClock clock) {
         for (ResetLog.Reset stored : resetLog.pending()) {
-            Runnable end = () -> resetLog.end(stored.group(), stored.queue());
             // If the consumer group's committed offset differs from the reset's target offset, the
             // reset was already applied, superseded or refused.
             if (view.offset(stored.group(), stored.queue()) == stored.offset()) {
-                PendingReset reset = PendingReset.inherited(stored.offset(), clock);
-                reset.whenEnded(end);
-                resets.putIfAbsent(new Key(stored.group(), stored.queue()), reset);
+                resets.putIfAbsent(
+                        new Key(stored.group(), stored.queue()), pending(stored, resetLog, clock));
             } else {
-                end.run();
+                resetLog.end(stored.group(), stored.queue());
             }
         }
+    }
+
+    /** Applies a logged reset to every consumer that pulls or commits at another offset. */
+    public void enforce(ResetLog.Reset logged, ResetLog resetLog, NodeClock clock) {
+        put(logged.group(), logged.queue(), pending(logged, resetLog, clock));
+    }
+
+    private static PendingReset pending(ResetLog.Reset logged, ResetLog resetLog, NodeClock clock) {
+        PendingReset reset = PendingReset.inherited(logged.offset(), clock);
+        reset.whenEnded(() -> resetLog.end(logged.group(), logged.queue()));
+        return reset;
     }
 
     /**

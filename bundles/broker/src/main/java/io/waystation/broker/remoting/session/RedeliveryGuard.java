@@ -112,9 +112,7 @@ public final class RedeliveryGuard {
                 || sessions.member(channel, group) != null) {
             return true;
         }
-        boolean isPuller =
-                ClientCompatibility.isOwnClient(request)
-                        && !ClientCompatibility.isOwnConsumer(request);
+        boolean isPuller = ClientCompatibility.isPuller(request);
         if (isPuller) {
             advance(backlog, group, queue, RELEASED);
         }

@@ -398,6 +398,10 @@ public final class Sessions {
             long offset) {
         ConsumerSession session = consumers.get(group);
         PendingReset reset = resets.find(group, queue);
+        if (reset != null && session == null && ClientCompatibility.isPuller(request)) {
+            // An explicit commit, such as the console's reset, supersedes an earlier reset.
+            reset.cancel();
+        }
         return (reset == null || !reset.isStale(channel, offset))
                 && !redelivery.skipsMessages(group, queue, offset)
                 && (session == null

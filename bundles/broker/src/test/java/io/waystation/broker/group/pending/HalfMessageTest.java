@@ -9,6 +9,7 @@ import io.waystation.broker.group.GroupFixture;
 import io.waystation.broker.group.config.GroupSetup;
 import io.waystation.broker.group.format.MessageDraft;
 import io.waystation.broker.memory.MemoryGroupStore;
+import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.wire.message.StoredMessage;
 import io.waystation.wire.message.SysFlag;
 
@@ -283,7 +284,24 @@ final class HalfMessageTest {
     }
 
     @Test
-    void aHalfMessageOfADeletedTopicCannotBeCommitted() {
+    void aTransactionCommitsIntoADeletedTopicThatCanBeUndeleted() {
+        long position = half("a").position();
+        group.engine.topics().deleteTopic("T", group.completion("delete"));
+        end(position, true);
+        assertNull(group.engine.view().topic("T"));
+
+        group.engine
+                .undelete()
+                .undelete(
+                        group.engine.view().deletions().all().firstKey(),
+                        group.completion("undelete"));
+        group.executor.run();
+        assertEquals(List.of("a"), group.bodies("T", 1));
+    }
+
+    @Test
+    void aHalfMessageCannotBeCommittedOnceItsTopicIsFinallyDeleted() {
+        group.environment.setFeatureLevel(FeatureLevel.V3);
         long position = half("a").position();
         group.engine.topics().deleteTopic("T", group.completion("delete"));
         group.executor.run();

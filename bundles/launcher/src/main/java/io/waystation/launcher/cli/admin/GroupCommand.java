@@ -5,6 +5,7 @@ import io.waystation.client.Waystation;
 import io.waystation.launcher.cli.ClusterCommand;
 import io.waystation.launcher.cli.CommandGroup;
 import io.waystation.launcher.cli.Table;
+import io.waystation.launcher.cli.undelete.UndeleteCommand;
 import io.waystation.launcher.home.StartException;
 import io.waystation.launcher.text.Timestamps;
 import io.waystation.wire.body.RetryDelays;
@@ -183,7 +184,9 @@ public final class GroupCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "delete", description = "Deletes a group with its offsets.")
+    @Command(
+            name = "delete",
+            description = {"Deletes a group with its offsets.", UndeleteCommand.HINT})
     static final class Delete extends ClusterCommand {
 
         @Parameters(paramLabel = "GROUP", description = "Name of the consumer group.")

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.waystation.apiclient.ApiClient;
 import io.waystation.launcher.cli.CommandGroup;
 import io.waystation.launcher.cli.ConsoleCommand;
+import io.waystation.launcher.cli.undelete.UndeleteCommand;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -60,9 +61,9 @@ public final class JmsCommands extends CommandGroup {
         }
     }
 
-    /** The {@code --yes} option, which irreversible commands require. */
+    /** The {@code --yes} option, which destructive commands require. */
     static final class Confirmation {
-        @Option(names = "--yes", required = true, description = "Confirms; this cannot be undone.")
+        @Option(names = "--yes", required = true, description = "Confirms the command.")
         boolean isGiven;
     }
 
@@ -164,7 +165,9 @@ public final class JmsCommands extends CommandGroup {
         }
     }
 
-    @Command(name = "delete", description = "Deletes a destination and its messages.")
+    @Command(
+            name = "delete",
+            description = {"Deletes a destination and its messages.", UndeleteCommand.HINT})
     static final class Delete extends DestinationCommand {
         @Mixin Kind kind = new Kind();
         @Mixin Confirmation confirmation = new Confirmation();
@@ -220,7 +223,12 @@ public final class JmsCommands extends CommandGroup {
         }
     }
 
-    @Command(name = "purge", description = "Deletes the messages that no consumer holds.")
+    @Command(
+            name = "purge",
+            description = {
+                "Deletes the messages that no consumer holds.",
+                "This cannot be undone."
+            })
     static final class Purge extends SelectorCommand {
         @Mixin Kind kind = new Kind();
         @Mixin Confirmation confirmation = new Confirmation();
@@ -285,7 +293,12 @@ public final class JmsCommands extends CommandGroup {
         }
     }
 
-    @Command(name = "unsubscribe", description = "Deletes a durable subscription and its messages.")
+    @Command(
+            name = "unsubscribe",
+            description = {
+                "Deletes a durable subscription and its messages.",
+                UndeleteCommand.HINT
+            })
     static final class Unsubscribe extends ConsoleCommand {
         @Parameters(paramLabel = "ID", description = "Subscription id, from 'jms subscriptions'.")
         private long id;
@@ -314,7 +327,10 @@ public final class JmsCommands extends CommandGroup {
 
     @Command(
             name = "resolve",
-            description = "Decides an XA branch without its transaction manager.")
+            description = {
+                "Decides an XA branch without its transaction manager.",
+                "This cannot be undone."
+            })
     static final class Resolve extends ConsoleCommand {
         /**
          * The heuristic outcome of an XA branch. The constants are lower case to match the command

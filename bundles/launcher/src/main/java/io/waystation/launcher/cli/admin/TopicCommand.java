@@ -12,6 +12,7 @@ import io.waystation.launcher.cli.ClusterCommand;
 import io.waystation.launcher.cli.CommandGroup;
 import io.waystation.launcher.cli.ConsoleCommand;
 import io.waystation.launcher.cli.Table;
+import io.waystation.launcher.cli.undelete.UndeleteCommand;
 import io.waystation.launcher.home.StartException;
 import io.waystation.wire.body.QueueData;
 import io.waystation.wire.body.TopicConfig;
@@ -289,7 +290,9 @@ public final class TopicCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "delete", description = "Deletes a topic with its messages.")
+    @Command(
+            name = "delete",
+            description = {"Deletes a topic with its messages.", UndeleteCommand.HINT})
     static final class Delete extends ClusterCommand {
 
         @Parameters(paramLabel = "TOPIC", description = "Name of the topic.")

@@ -1,7 +1,4 @@
-package io.waystation.broker.remoting;
-
-import io.waystation.broker.group.command.Completion;
-import io.waystation.broker.group.command.Refusal;
+package io.waystation.broker.group.command;
 
 import org.jspecify.annotations.Nullable;
 

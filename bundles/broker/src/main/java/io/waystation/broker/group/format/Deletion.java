@@ -1,0 +1,163 @@
+package io.waystation.broker.group.format;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * A deleted topic or consumer group that can be undeleted. A {@code DELETION} entry and the state
+ * table hold it in this layout, which is part of the disk format:
+ *
+ * <pre>
+ * int64  id; an entry that ends here removes the deletion
+ * int8   phase: 0 = deleted, 1 = restoring, 2 = restored
+ * int64  time
+ * int64  held position
+ * int8   0 = topic, 1 = consumer group
+ * bytes  the settings, as in a TOPIC or CONSUMER_GROUP entry
+ * int32  number of offsets, each with:
+ *   int64  queue identifier
+ *   int64  offset
+ * bytes  a consumer group's request modes, each as in a REQUEST_MODE entry
+ * </pre>
+ *
+ * @param id the log position of the first entry for this deletion
+ * @param timeMs the time of the deletion or, once restored, of the restoration
+ * @param heldPosition the log position from which age retention must keep the messages
+ */
+public record Deletion(long id, Phase phase, long timeMs, long heldPosition, Subject subject) {
+
+    /** How long a deletion can be undone, and how long its messages are held afterwards. */
+    public static final long WINDOW_MS = TimeUnit.HOURS.toMillis(24);
+
+    private static final int FIXED_LENGTH = 3 * Long.BYTES + 2 + Integer.BYTES;
+
+    /** The phases of a deletion, in their stored order. */
+    public enum Phase {
+        DELETED,
+        RESTORING,
+        /** The deletion is undone, and only holds the messages until consumers have caught up. */
+        RESTORED
+    }
+
+    /** What was deleted. */
+    public sealed interface Subject {
+        String name();
+
+        /** Returns offsets by queue identifier. */
+        Map<Long, Long> offsets();
+
+        /** Returns, by queue identifier, the offset from which the subject needs the messages. */
+        default Map<Long, Long> firstOffsets(Function<TopicSettings, int[]> queueIds) {
+            return offsets();
+        }
+    }
+
+    /**
+     * A deleted topic. Its messages and consumer offsets stay stored under its topic number.
+     *
+     * @param offsets how far the queues of its successor, a new topic of the same name, are copied
+     */
+    public record OfTopic(TopicSettings settings, Map<Long, Long> offsets) implements Subject {
+        @Override
+        public Map<Long, Long> firstOffsets(Function<TopicSettings, int[]> queueIds) {
+            return IntStream.of(queueIds.apply(settings))
+                    .boxed()
+                    .collect(Collectors.toMap(settings::queue, _ -> 0L));
+        }
+
+        @Override
+        public String name() {
+            return settings.name();
+        }
+    }
+
+    /** A deleted consumer group, with the offsets and request modes that were deleted with it. */
+    public record OfGroup(
+            ConsumerGroupSettings settings, Map<Long, Long> offsets, List<RequestMode> modes)
+            implements Subject {
+        @Override
+        public String name() {
+            return settings.name();
+        }
+    }
+
+    public Deletion restoring(Subject progress) {
+        return new Deletion(id, Phase.RESTORING, timeMs, heldPosition, progress);
+    }
+
+    public Deletion restored(long nowMs) {
+        return new Deletion(id, Phase.RESTORED, nowMs, heldPosition, subject);
+    }
+
+    /** Returns the topic if this is the deletion of one and it is not undone, or else null. */
+    public @Nullable TopicSettings deletedTopic() {
+        return phase != Phase.RESTORED && subject instanceof OfTopic topic ? topic.settings : null;
+    }
+
+    /** Returns the maximum length that {@link #encode} writes for a subject. */
+    public static int lengthMax(Subject subject) {
+        int own =
+                subject instanceof OfGroup group
+                        ? EntryCodec.groupLength(group.settings)
+                                + group.modes.stream().mapToInt(PopCodec::modeLength).sum()
+                        : EntryCodec.SETTINGS_LENGTH_MAX + EntryCodec.textLength(subject.name());
+        return FIXED_LENGTH + own + subject.offsets().size() * 2 * Long.BYTES;
+    }
+
+    public void encode(ByteBuffer out) {
+        out.putLong(id).put((byte) List.of(Phase.values()).indexOf(phase));
+        out.putLong(timeMs).putLong(heldPosition);
+        switch (subject) {
+            case OfTopic topic -> {
+                EntryCodec.putTopic(out.put((byte) 0), topic.settings, false);
+                putOffsets(out);
+            }
+            case OfGroup group -> {
+                EntryCodec.putGroup(out.put((byte) 1), group.settings, false);
+                putOffsets(out);
+                group.modes.forEach(mode -> PopCodec.putMode(out, mode));
+            }
+        }
+    }
+
+    public static Deletion decode(ByteBuffer in) {
+        return new Deletion(
+                in.getLong(),
+                List.of(Phase.values()).get(in.get()),
+                in.getLong(),
+                in.getLong(),
+                in.get() == 0
+                        ? new OfTopic(EntryCodec.topic(in), offsets(in))
+                        : new OfGroup(EntryCodec.group(in), offsets(in), modes(in)));
+    }
+
+    private void putOffsets(ByteBuffer out) {
+        out.putInt(subject.offsets().size());
+        subject.offsets().forEach((queue, offset) -> out.putLong(queue).putLong(offset));
+    }
+
+    private static Map<Long, Long> offsets(ByteBuffer in) {
+        Map<Long, Long> offsets = new TreeMap<>();
+        for (int n = in.getInt(); n > 0; n--) {
+            offsets.put(in.getLong(), in.getLong());
+        }
+        return offsets;
+    }
+
+    private static List<RequestMode> modes(ByteBuffer in) {
+        List<RequestMode> modes = new ArrayList<>();
+        while (in.hasRemaining()) {
+            modes.add(PopCodec.mode(in));
+        }
+        return modes;
+    }
+}

@@ -1,0 +1,130 @@
+package io.waystation.broker.group.metadata;
+
+import io.waystation.broker.group.batch.BatchPipeline;
+import io.waystation.broker.group.format.ConsumerGroupSettings;
+import io.waystation.broker.group.format.Deletion;
+import io.waystation.broker.group.format.EntryCodec;
+import io.waystation.broker.group.format.TopicSettings;
+import io.waystation.broker.group.state.GroupView;
+import io.waystation.broker.group.state.Overlay;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.env.NodeClock;
+import io.waystation.spi.log.BatchBuilder;
+import io.waystation.spi.log.EntryKind;
+import io.waystation.spi.store.QueueIndex;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Writes the {@linkplain Deletion deletions} from which topics and consumer groups are undeleted.
+ * Confined to the group's executor.
+ */
+public final class DeletionLog {
+
+    private static final Logger LOG = LoggerFactory.getLogger(DeletionLog.class);
+
+    /** The size limit of one deletion, which is about 250,000 offsets. */
+    private static final int LENGTH_MAX = 4 << 20;
+
+    private final GroupView view;
+    private final Overlay overlay;
+    private final BatchPipeline pipeline;
+    private final NodeClock clock;
+    private final BooleanSupplier isEnabled;
+
+    /**
+     * Creates the log.
+     *
+     * @param isEnabled returns whether entries of feature level 4 may be written
+     */
+    public DeletionLog(
+            GroupView view,
+            Overlay overlay,
+            BatchPipeline pipeline,
+            NodeClock clock,
+            BooleanSupplier isEnabled) {
+        this.view = view;
+        this.overlay = overlay;
+        this.pipeline = pipeline;
+        this.clock = clock;
+        this.isEnabled = isEnabled;
+    }
+
+    /** Returns how long a deletion made now could be undone; 0 if it would be final. */
+    public long windowMs() {
+        return isEnabled.getAsBoolean() ? Deletion.WINDOW_MS : 0;
+    }
+
+    /** Records a topic that the same batch goes on to delete. */
+    void keepTopic(BatchBuilder batch, TopicSettings topic) {
+        keep(batch, new Deletion.OfTopic(topic, Map.of()));
+    }
+
+    /** Records a consumer group that the same batch goes on to delete. */
+    void keepGroup(BatchBuilder batch, String name, boolean deletesOffsets) {
+        ConsumerGroupSettings settings = overlay.group(name);
+        Map<Long, Long> offsets = new TreeMap<>(deletesOffsets ? view.offsets(name) : Map.of());
+        offsets.keySet().removeIf(queue -> !view.isLiveOrUndeletable(queue));
+        // A pull consumer can have offsets without having created its group.
+        if (settings != null || !offsets.isEmpty()) {
+            keep(
+                    batch,
+                    new Deletion.OfGroup(
+                            settings == null ? ConsumerGroupSettings.defaults(name) : settings,
+                            offsets,
+                            view.requestModes(name)));
+        }
+    }
+
+    /** Adds or replaces a deletion. */
+    public void put(BatchBuilder batch, Deletion deletion) {
+        overlay.putDeletion(deletion.id(), deletion, batch.nextPosition());
+        deletion.encode(
+                batch.beginEntry(
+                        EntryKind.DELETION,
+                        EntryCodec.VERSION,
+                        Deletion.lengthMax(deletion.subject())));
+        batch.endEntry();
+    }
+
+    /** Makes a deletion final. */
+    public void remove(long id) {
+        BatchBuilder batch = pipeline.open(Long.BYTES);
+        overlay.putDeletion(id, null, batch.nextPosition());
+        batch.beginEntry(EntryKind.DELETION, EntryCodec.VERSION, Long.BYTES).putLong(id);
+        batch.endEntry();
+    }
+
+    private void keep(BatchBuilder batch, Deletion.Subject subject) {
+        if (Deletion.lengthMax(subject) > LENGTH_MAX) {
+            LOG.warn("Consumer group {} has too many offsets to be undeleted", subject.name());
+        } else if (isEnabled.getAsBoolean()) {
+            long id = batch.nextPosition();
+            long held =
+                    subject.firstOffsets(view.queues()::ids).entrySet().stream()
+                            .mapToLong(each -> position(each.getKey(), each.getValue()))
+                            .min()
+                            .orElse(Long.MAX_VALUE);
+            put(batch, new Deletion(id, Deletion.Phase.DELETED, clock.wallMs(), held, subject));
+        }
+    }
+
+    /** Returns the position of a queue's first message from an offset on. */
+    private long position(long queue, long offset) {
+        try {
+            QueueIndex index = view.queue(queue);
+            return index.positionFrom(Math.max(offset, index.minOffset()));
+        } catch (WaystationException e) {
+            if (e.category() != WaystationException.Category.ERROR) {
+                throw e;
+            }
+            // A damaged queue must not prevent the deletion.
+            return Long.MAX_VALUE;
+        }
+    }
+}

@@ -1,0 +1,79 @@
+package io.waystation.broker.group.state;
+
+import io.waystation.broker.group.format.Deletion;
+import io.waystation.broker.group.format.EntryCodec;
+import io.waystation.broker.group.format.StateKeys;
+import io.waystation.broker.group.format.TopicSettings;
+import io.waystation.spi.store.StateChanges;
+import io.waystation.spi.store.StateTable;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.ByteBuffer;
+import java.util.Collections;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+
+/**
+ * The applied {@linkplain Deletion deletions}. It is changed only on the group's executor, and may
+ * be read on any thread.
+ */
+public final class DeletionState {
+
+    private final NavigableMap<Long, Deletion> byId = new ConcurrentSkipListMap<>();
+    private final Map<Integer, TopicSettings> topics = new ConcurrentHashMap<>();
+
+    /** Returns the deletions by id, which is the order in which they happened. */
+    public NavigableMap<Long, Deletion> all() {
+        return Collections.unmodifiableNavigableMap(byId);
+    }
+
+    /** Returns the topics that can be undeleted, by topic number. */
+    public Map<Integer, TopicSettings> topics() {
+        return Collections.unmodifiableMap(topics);
+    }
+
+    /** Returns whether a queue belongs to a topic that can be undeleted. */
+    public boolean hasQueue(long queue) {
+        return topics.containsKey((int) (queue >>> Integer.SIZE));
+    }
+
+    void load(StateTable table) {
+        StateKeys.scan(
+                table,
+                StateKeys.DELETION,
+                (_, value) -> put(Deletion.decode(ByteBuffer.wrap(value))));
+    }
+
+    void apply(ByteBuffer body, StateChanges changes) {
+        long id = body.getLong(body.position());
+        byte[] key =
+                ByteBuffer.allocate(1 + Long.BYTES).put(StateKeys.DELETION).putLong(id).array();
+        if (body.remaining() == Long.BYTES) {
+            changes.delete(key);
+            forgetTopic(byId.remove(id));
+        } else {
+            changes.put(key, EntryCodec.bytes(body));
+            put(Deletion.decode(body));
+        }
+    }
+
+    private void put(Deletion deletion) {
+        Deletion previous = byId.put(deletion.id(), deletion);
+        TopicSettings topic = deletion.deletedTopic();
+        if (topic == null) {
+            forgetTopic(previous);
+        } else {
+            topics.put(topic.number(), topic);
+        }
+    }
+
+    private void forgetTopic(@Nullable Deletion deletion) {
+        TopicSettings topic = deletion == null ? null : deletion.deletedTopic();
+        if (topic != null) {
+            topics.remove(topic.number());
+        }
+    }
+}

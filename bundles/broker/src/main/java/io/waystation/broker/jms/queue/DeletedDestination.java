@@ -1,0 +1,41 @@
+package io.waystation.broker.jms.queue;
+
+import io.waystation.broker.group.format.Deletion;
+import io.waystation.broker.jms.store.Row;
+import io.waystation.broker.jms.store.RowWriter;
+
+/**
+ * A {@link Table#UNDELETABLE} row.
+ *
+ * @param holder a destination that no name refers to, with the deleted subscriptions
+ * @param subscription the name of a durable subscription that was deleted without its topic; empty
+ *     if the whole destination was deleted
+ * @param link the RocketMQ topic that the destination was linked to, or an empty string
+ */
+public record DeletedDestination(
+        Destination holder,
+        long deletedAtMs,
+        String subscription,
+        String link,
+        boolean isRestoring) {
+
+    static DeletedDestination read(Destination holder, Row row) {
+        return new DeletedDestination(holder, row.number(), row.text(), row.text(), row.flag());
+    }
+
+    RowWriter toRow() {
+        return new RowWriter().number(deletedAtMs).text(subscription).text(link).flag(isRestoring);
+    }
+
+    DeletedDestination restoring(boolean isOn) {
+        return new DeletedDestination(holder, deletedAtMs, subscription, link, isOn);
+    }
+
+    public long expiresAtMs() {
+        return deletedAtMs + Deletion.WINDOW_MS;
+    }
+
+    public long messages() {
+        return holder.subscriptions.stream().mapToLong(each -> each.counters.depth).sum();
+    }
+}

@@ -1,0 +1,267 @@
+package io.waystation.broker.jms.queue;
+
+import io.waystation.broker.group.format.Deletion;
+import io.waystation.broker.jms.store.Row;
+import io.waystation.broker.jms.store.RowWriter;
+import io.waystation.broker.jms.store.Rows;
+import io.waystation.broker.jms.store.Table;
+import io.waystation.wire.jms.JmsAddress;
+import io.waystation.wire.jms.JmsError;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Keeps deleted destinations and durable subscriptions, and undeletes them. Their rows stay as they
+ * are, so open transactions and deliveries still end in them. Confined to the group's executor.
+ *
+ * <p>An undeleted subscription joins the destination that now has the name. If a <em>successor</em>
+ * has taken its place there, the messages move to the successor in the background. They keep their
+ * sort keys, and so precede the newer ones.
+ */
+public final class DeletedDestinations {
+
+    private static final Logger LOG = LoggerFactory.getLogger(DeletedDestinations.class);
+
+    /** The limit on deleted objects: destinations, subscriptions and units of selector text. */
+    private static final int OBJECTS_MAX = 20_000;
+
+    private static final int SELECTOR_CHARS_PER_OBJECT = 100;
+
+    /** Enough rows to spend a {@link WorkBudget}. */
+    private static final int SLICE_ROWS = 2048;
+
+    private static final long EXPIRY_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
+
+    private final QueueStore store;
+    private final Rows rows;
+    private final Catalog catalog;
+    private final BooleanSupplier isClockSuspect;
+    private final NavigableMap<Long, DeletedDestination> byId = new TreeMap<>();
+    private final Set<Long> restoring = new LinkedHashSet<>();
+    private long nextExpiryNs;
+    private boolean isSpaceNeeded;
+
+    /** Loads the deletions. */
+    public DeletedDestinations(QueueStore store, BooleanSupplier isClockSuspect) {
+        this.store = store;
+        this.rows = store.rows();
+        this.catalog = store.catalog();
+        this.isClockSuspect = isClockSuspect;
+        nextExpiryNs = store.clock().monotonicNs();
+        rows.forEach(
+                Table.UNDELETABLE.key(),
+                row -> register(DeletedDestination.read(catalog.holder(row.keyPart(0)), row)));
+    }
+
+    /** Returns how long a deletion made now could be undone; 0 if it would be final. */
+    public long windowMs() {
+        return catalog.gate().isOpenForLevel4() ? Deletion.WINDOW_MS : 0;
+    }
+
+    /** Returns the deletions whose holder's id is at least {@code id}, oldest first. */
+    public Collection<DeletedDestination> from(long id) {
+        return byId.tailMap(id).values();
+    }
+
+    /** Deletes a destination that has neither consumers nor, any longer, the given link. */
+    public void delete(Destination destination, String link) {
+        if (windowMs() > 0 && !destination.address().isTemporary()) {
+            keep(destination, List.copyOf(destination.subscriptions), "", link);
+        }
+        catalog.delete(destination);
+    }
+
+    /** Deletes a subscription, or throws if it has consumers. */
+    public void delete(Subscription subscription) {
+        Destination topic = subscription.destination();
+        if (windowMs() > 0 && subscription.consumers == 0 && !topic.address().isTemporary()) {
+            keep(topic, List.of(subscription), subscription.spec().key().name(), "");
+        } else {
+            catalog.unsubscribe(subscription);
+        }
+    }
+
+    public boolean isNameInUse(DeletedDestination deleted) {
+        return deleted.subscription().isEmpty()
+                ? catalog.find(deleted.holder().address()) != null
+                : deleted.holder().subscriptions.stream().anyMatch(each -> successor(each) != null);
+    }
+
+    /** Undoes a deletion. It stays listed while its messages move to a successor. */
+    public void undelete(long id) {
+        DeletedDestination deleted = byId.get(id);
+        if (deleted == null) {
+            throw JmsError.INVALID_DESTINATION.exception("The deletion can no longer be undone");
+        }
+        Destination holder = deleted.holder();
+        holder.subscriptions.forEach(this::requireCompatibleSuccessor);
+        List<Subscription> returning =
+                holder.subscriptions.stream().filter(each -> successor(each) == null).toList();
+        Destination destination = catalog.reinstate(holder, returning);
+        if (deleted.subscription().isEmpty()) {
+            catalog.configure(destination, holder.ownSettings());
+        }
+        returning.forEach(store.queues()::resumeTimers);
+        save(deleted.restoring(true));
+        merge(id, new WorkBudget());
+    }
+
+    /** Makes the deletions that hold messages final, because the disk needs their space. */
+    public void releaseSpace() {
+        isSpaceNeeded = true;
+    }
+
+    /** Runs one bounded step of merging and expiry, and returns whether more work may remain. */
+    public boolean maintain() {
+        WorkBudget budget = new WorkBudget();
+        List.copyOf(restoring).forEach(id -> merge(id, budget));
+        long nowNs = store.clock().monotonicNs();
+        if (nowNs - nextExpiryNs >= 0) {
+            nextExpiryNs = nowNs + EXPIRY_INTERVAL_NS;
+            expire();
+        }
+        return budget.isSpent();
+    }
+
+    private void keep(Destination of, List<Subscription> subscriptions, String name, String link) {
+        save(
+                new DeletedDestination(
+                        catalog.withdraw(of, subscriptions),
+                        store.clock().wallMs(),
+                        name,
+                        link,
+                        false));
+    }
+
+    private @Nullable Subscription successor(Subscription deleted) {
+        JmsAddress address = deleted.destination().address();
+        if (!address.isQueue()) {
+            return catalog.subscription(deleted.spec().key());
+        }
+        Destination queue = catalog.find(address);
+        return queue == null ? null : queue.queue();
+    }
+
+    private void requireCompatibleSuccessor(Subscription deleted) {
+        Subscription successor = successor(deleted);
+        if (successor != null && !canReceive(successor, deleted)) {
+            JmsAddress address = deleted.destination().address();
+            throw JmsError.ILLEGAL_STATE.exception(
+                    "The name %s is now used with another topic or selector; delete its new use first"
+                            .formatted(
+                                    address.isQueue()
+                                            ? address.name()
+                                            : deleted.spec().key().name()));
+        }
+    }
+
+    /** The successor's consumers must get no messages that they did not select or may not read. */
+    private static boolean canReceive(Subscription successor, Subscription deleted) {
+        return successor.destination().address().equals(deleted.destination().address())
+                && successor.spec().selector().text().equals(deleted.spec().selector().text())
+                && successor.sources.containsAll(deleted.sources);
+    }
+
+    private void merge(long id, WorkBudget budget) {
+        DeletedDestination deleted = Objects.requireNonNull(byId.get(id));
+        for (Subscription source : List.copyOf(deleted.holder().subscriptions)) {
+            Subscription target = successor(source);
+            if (target == null || !canReceive(target, source)) {
+                // The successor was deleted in turn. The remaining messages can be undeleted again.
+                save(deleted.restoring(false));
+                return;
+            }
+            moveSlice(source, target, budget);
+            // Messages of open transactions follow when those end.
+            if (source.usedBytes() == 0) {
+                catalog.unsubscribe(source);
+                rows.insert(Table.SUCCESSOR.key(source.id()), new RowWriter().number(target.id()));
+            }
+        }
+        if (deleted.holder().subscriptions.isEmpty()) {
+            discard(deleted);
+        }
+    }
+
+    private void moveSlice(Subscription source, Subscription target, WorkBudget budget) {
+        for (Table table : List.of(Table.AVAILABLE, Table.SCHEDULED)) {
+            List<Row> slice =
+                    budget.isSpent() ? List.of() : rows.first(table.key(source.id()), SLICE_ROWS);
+            for (int i = 0; i < slice.size() && !budget.isSpent(); i++) {
+                budget.spend(store.queues().transfer(source, slice.get(i), target));
+            }
+        }
+    }
+
+    private void expire() {
+        long objects = 0;
+        for (DeletedDestination deleted : List.copyOf(byId.descendingMap().values())) {
+            if (deleted.isRestoring()) {
+                continue;
+            }
+            if (objects >= OBJECTS_MAX) {
+                discardEarly(deleted, "too many objects have been deleted since");
+            } else if (isSpaceNeeded && deleted.messages() > 0) {
+                discardEarly(deleted, "the disk needs the space");
+            } else if (deleted.expiresAtMs() <= store.clock().wallMs()
+                    && !isClockSuspect.getAsBoolean()) {
+                discard(deleted);
+            }
+            objects +=
+                    1
+                            + deleted.holder().subscriptions.stream()
+                                    .mapToLong(
+                                            each ->
+                                                    1
+                                                            + each.spec().selector().text().length()
+                                                                    / SELECTOR_CHARS_PER_OBJECT)
+                                    .sum();
+            rows.checkpoint();
+        }
+        isSpaceNeeded = false;
+    }
+
+    private void discardEarly(DeletedDestination deleted, String reason) {
+        LOG.warn(
+                "The {} deleted messages of the JMS {} can no longer be undeleted: {}",
+                deleted.messages(),
+                deleted.holder().address(),
+                reason);
+        discard(deleted);
+    }
+
+    private void discard(DeletedDestination deleted) {
+        long id = deleted.holder().id();
+        catalog.delete(deleted.holder());
+        rows.delete(Table.UNDELETABLE.key(id));
+        byId.remove(id);
+        restoring.remove(id);
+    }
+
+    private void save(DeletedDestination deleted) {
+        rows.put(Table.UNDELETABLE.key(deleted.holder().id()), deleted.toRow());
+        register(deleted);
+    }
+
+    private void register(DeletedDestination deleted) {
+        long id = deleted.holder().id();
+        byId.put(id, deleted);
+        if (deleted.isRestoring()) {
+            restoring.add(id);
+        } else {
+            restoring.remove(id);
+        }
+    }
+}

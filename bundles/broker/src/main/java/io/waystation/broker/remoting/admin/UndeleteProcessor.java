@@ -1,0 +1,87 @@
+package io.waystation.broker.remoting.admin;
+
+import io.waystation.broker.group.command.Refusal;
+import io.waystation.broker.group.command.Reply;
+import io.waystation.broker.group.format.Deletion;
+import io.waystation.broker.group.undelete.UndeleteCommands;
+import io.waystation.broker.remoting.BrokerContext;
+import io.waystation.broker.remoting.Refusals;
+import io.waystation.spi.store.QueueIndex;
+import io.waystation.wire.RemotingCommand;
+import io.waystation.wire.ResponseCode;
+import io.waystation.wire.body.TextTable;
+import io.waystation.wire.net.RemotingChannel;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * Handles {@link WaystationRequestCode#LIST_DELETED} and {@link WaystationRequestCode#UNDELETE}.
+ * Thread-safe.
+ */
+public record UndeleteProcessor(BrokerContext context, UndeleteCommands commands) {
+
+    public void undelete(RemotingChannel channel, RemotingCommand request) {
+        commands.undelete(request.requiredLong("position"), Refusals.responder(channel, request));
+    }
+
+    public void list(RemotingChannel channel, RemotingCommand request) {
+        commands.list(
+                new Reply<>() {
+                    @Override
+                    public void done(UndeleteCommands.Listing listing) {
+                        context.read(
+                                channel,
+                                request,
+                                () ->
+                                        channel.respond(
+                                                request.response(ResponseCode.SUCCESS)
+                                                        .withBody(encode(listing))));
+                    }
+
+                    @Override
+                    public void refused(Refusal refusal) {
+                        channel.respond(Refusals.response(request, refusal));
+                    }
+                });
+    }
+
+    private byte[] encode(UndeleteCommands.Listing listing) {
+        Map<String, String> table = new LinkedHashMap<>();
+        table.put("windowMs", Long.toString(listing.windowMs()));
+        listing.items()
+                .forEach(item -> table.put(Long.toString(item.deletion().id()), describe(item)));
+        return TextTable.encode(table);
+    }
+
+    private String describe(UndeleteCommands.Item item) {
+        Deletion deletion = item.deletion();
+        String name = deletion.subject().name();
+        boolean isTopic = deletion.subject() instanceof Deletion.OfTopic;
+        return String.join(
+                " ",
+                isTopic ? "TOPIC" : "GROUP",
+                name,
+                Long.toString(deletion.timeMs()),
+                Long.toString(deletion.timeMs() + Deletion.WINDOW_MS),
+                Long.toString(messages(deletion.subject())),
+                Boolean.toString(
+                        isTopic
+                                ? context.view().topic(name) != null
+                                : context.view().group(name) != null),
+                Boolean.toString(deletion.phase() == Deletion.Phase.RESTORING),
+                item.problem());
+    }
+
+    /** Counts the stored messages of a topic, or those that a consumer group has not read. */
+    private long messages(Deletion.Subject subject) {
+        return subject.firstOffsets(context.view().queues()::ids).entrySet().stream()
+                .mapToLong(
+                        each -> {
+                            QueueIndex queue = context.view().queue(each.getKey());
+                            long from = Math.max(each.getValue(), queue.minOffset());
+                            return Math.max(0, queue.nextOffset() - from - queue.holesFrom(from));
+                        })
+                .sum();
+    }
+}
