@@ -126,7 +126,7 @@ public final class PlannedLoad implements AutoCloseable {
     }
 
     /** Returns the bodies of all messages in a topic, queue by queue. */
-    static List<String> stored(Waystation client, String topic) {
+    public static List<String> stored(Waystation client, String topic) {
         Puller puller = client.puller("planned-reader");
         List<String> texts = new ArrayList<>();
         for (MessageQueue queue : retry(() -> puller.queues(topic))) {

@@ -9,12 +9,14 @@ import io.waystation.client.Message;
 import io.waystation.client.Producer;
 import io.waystation.client.ProducerOptions;
 import io.waystation.client.Waystation;
+import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.system.server.Locations;
 
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 
 /**
  * JMS test data that is written under one release and verified under another. It consists of
@@ -31,6 +33,10 @@ record JmsData(Deployment nodes, Release provider, String name) {
 
     void write(ConsoleApi api) throws Exception {
         nodes.awaitWritable();
+        if (api.get("/cluster").path("featureLevel").asInt() >= FeatureLevel.V3.number()) {
+            // Only an installation that was upgraded to this level lets operators link by default.
+            api.post("/settings", Map.of("JMS_LINK_ROLE", "operator"));
+        }
         nodes.run(
                 "jms",
                 "put",

@@ -143,9 +143,7 @@ final class ReleaseRecorder {
             paths.addAll(List.of("/audit", "/jms/policies", "/jms/queues/KEPT/messages"));
             nodes.awaitWritable();
             nodes.run("group", "create", "Billing");
-            if (api.get("/settings").has("JMS_LINK_ROLE")) {
-                api.post("/settings", Map.of("JMS_LINK_ROLE", "operator"));
-            }
+
             new JmsData(nodes, nodes.release(), "").write(api);
             new LevelThreeData(nodes, nodes.release()).write(api);
             if (fixture.hasPluginAndClusterBackup()) {
