@@ -27,7 +27,8 @@ class RandomAccidentsTest {
     private static final int THREADS = Integer.getInteger("accidents.threads", 2);
 
     private static final String SEEDS =
-            "1-28,144,574,727,100013,100017,100025,100029,100032,100035,100060,100080";
+            "1-28,144,574,727,100013,100017,100025,100029,100032,100035,100060,100080,"
+                    + "200016,200017,200023,200029,200032,200035,200036";
 
     @TempDir private Path directory;
 
