@@ -334,6 +334,9 @@
               <arg>-Xlint:-options</arg>
               <arg>-J-XX:TieredStopAtLevel=1</arg>
               <arg>-J-XX:+UseSerialGC</arg>
+              <!-- The compiler starts with a heap of 8 MB, and would grow it by full collections. -->
+              <arg>-J-Xms512m</arg>
+              <arg>-J-XX:MetaspaceSize=128m</arg>
             </compilerArgs>
           </configuration>
         </plugin>
