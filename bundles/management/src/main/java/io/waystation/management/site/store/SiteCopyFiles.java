@@ -79,9 +79,13 @@ public final class SiteCopyFiles {
         files.write(SiteCopy.EMPTY.with(new SiteRevision(numbered, nowMs, cluster, Set.of())));
     }
 
-    /** Returns the later of the readable copies. */
+    /**
+     * Returns the later of the readable copies. What the settings file said last comes from the
+     * copy beside that file, so that a lost or outdated {@code etc} is not taken for an edit.
+     */
     Optional<SiteCopy> read() {
         SiteCopy latest = null;
+        Map<String, String> seenInEtc = null;
         locked = "";
         for (Path file : List.of(inData, inEtc)) {
             try {
@@ -90,6 +94,9 @@ public final class SiteCopyFiles {
                     long number = Long.parseLong(values.getOrDefault("sequence", ""));
                     String unreadable = decrypt(values);
                     SiteCopy copy = decode(values);
+                    if (file.equals(inEtc)) {
+                        seenInEtc = copy.seen();
+                    }
                     if (latest == null
                             || number > sequence
                             || (number == sequence && !locked.isEmpty())) {
@@ -103,6 +110,11 @@ public final class SiteCopyFiles {
                 LOG.error("Cannot read {}: {}", file, e.getMessage());
                 damage.add(file.toString());
             }
+        }
+        if (latest != null
+                && latest.shared() != null
+                && !Objects.equals(latest.seen(), seenInEtc)) {
+            latest = new SiteCopy(latest.shared(), seenInEtc, Set.of());
         }
         return Optional.ofNullable(latest);
     }

@@ -101,6 +101,20 @@ final class NodeSitesTest {
     }
 
     @Test
+    void aLostOrOutdatedEtcChangesNothing() throws IOException {
+        var unused = site.start("n1", PAIRED).refresh();
+        Path inEtc = site.copies("n1").getLast();
+        byte[] outdated = Files.readAllBytes(inEtc);
+        unused = site.start("n1", with("dr.mode=sync")).refresh();
+
+        Files.write(inEtc, outdated);
+        assertEquals("sync", site.start("n1", PAIRED).refresh().text("dr.mode"));
+
+        Files.delete(inEtc);
+        assertTrue(site.start("n1").refresh().isPaired());
+    }
+
+    @Test
     void aReplacedKeyStoreOverridesTheSiteButAMissingOrUnchangedOneDoesNot() throws IOException {
         site.isStandalone = true;
         NodeSites node = site.start("n1", PAIRED);
