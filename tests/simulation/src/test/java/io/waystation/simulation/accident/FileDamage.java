@@ -14,6 +14,9 @@ import java.util.stream.IntStream;
 record FileDamage(Target target, Effect effect, int seed) {
     private static final int PAGE_BYTES = 4_096;
 
+    /** The files that a restore has set aside, which the node no longer runs on. */
+    private static final String REPLACED_BY_RESTORE = "(groups/[^/]*\\.restored|replaced)-.*";
+
     /**
      * The category of file to damage. A file belongs to the first category whose pattern matches
      * its path.
@@ -71,6 +74,7 @@ record FileDamage(Target target, Effect effect, int seed) {
                 DiskImage.of(data).files().entrySet().stream()
                         .filter(file -> file.getValue().chars().anyMatch(value -> value != 0))
                         .map(file -> file.getKey())
+                        .filter(name -> !name.matches(REPLACED_BY_RESTORE))
                         .toList();
         if (all.isEmpty()) {
             return "nothing: the disk is empty";
