@@ -59,6 +59,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
@@ -149,7 +150,10 @@ public final class BrokerFixture implements AutoCloseable, AfterEachCallback {
         @Override
         public synchronized void withdrawTopics(
                 GroupName group, Term term, Collection<String> deleted) {
-            deleted.forEach(topic -> topics.getOrDefault(topic, Map.of()).remove(group));
+            deleted.stream()
+                    .map(topics::get)
+                    .filter(Objects::nonNull)
+                    .forEach(groups -> groups.remove(group));
             topics.values().removeIf(Map::isEmpty);
         }
 
