@@ -51,6 +51,7 @@ final class JmsAuditTest {
         Set<JmsCommand> queries =
                 EnumSet.of(
                         JmsCommand.LIST_DESTINATIONS,
+                        JmsCommand.LIST_DELETED,
                         JmsCommand.LIST_SUBSCRIPTIONS,
                         JmsCommand.LIST_TRANSACTIONS,
                         JmsCommand.LIST_POLICIES,
