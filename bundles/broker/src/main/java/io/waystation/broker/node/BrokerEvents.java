@@ -15,6 +15,8 @@ import io.waystation.broker.group.pop.PopListener;
 import io.waystation.broker.jms.JmsService;
 import io.waystation.broker.limits.SetAside;
 import io.waystation.broker.remoting.jms.JmsHome;
+import io.waystation.broker.remoting.session.ConsumerSession;
+import io.waystation.broker.remoting.session.Sessions;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
@@ -222,6 +224,18 @@ final class BrokerEvents {
             broker.services.sessions().addedQueues().topicsChanged(changed, deleted);
             broker.routes.topics(changed, deleted);
             deleted.forEach(topic -> broker.services.traffic().forget(topic.name()));
+        }
+
+        @Override
+        public Collection<String> subscribers(String topic) {
+            Sessions sessions = parts().services.sessions();
+            return sessions.subscribers(topic).stream()
+                    .filter(
+                            name -> {
+                                ConsumerSession session = sessions.consumers(name);
+                                return session != null && !session.isBroadcasting();
+                            })
+                    .toList();
         }
 
         @Override

@@ -3,6 +3,7 @@ package io.waystation.broker.group.metadata;
 import io.waystation.broker.group.format.TopicSettings;
 
 import java.util.Collection;
+import java.util.List;
 
 /**
  * Receives topic changes, and decides which topics a send may create. Called on the group's
@@ -14,6 +15,11 @@ public interface TopicListener {
 
     /** Called before an undelete writes an offset, to which running consumers must then return. */
     default void onRestoringOffset(ResetLog.Reset reset) {}
+
+    /** Returns the connected consumer groups that subscribe to a topic and do not broadcast. */
+    default Collection<String> subscribers(String topic) {
+        return List.of();
+    }
 
     /**
      * Returns whether a send may automatically create a topic in this group. It may not if an

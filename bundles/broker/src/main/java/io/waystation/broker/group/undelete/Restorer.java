@@ -107,6 +107,8 @@ final class Restorer {
         Set<String> groups = overlay.consumerGroups(topic.settings());
         groups.addAll(overlay.consumerGroups(successor));
         groups.removeIf(group -> !reads(group, topic.settings()) && !reads(group, successor));
+        // A consumer that has just started has a position, but has committed no offset yet.
+        groups.addAll(parts.listener().subscribers(topic.name()));
         Completion barrier = new CompletionBarrier(1 + groups.size(), then(drain, outcome));
         groups.forEach(group -> reset(group, resumeOffsets(group, topic.settings()), barrier));
         barrier.committed();
