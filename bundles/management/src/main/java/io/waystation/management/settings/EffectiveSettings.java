@@ -91,12 +91,13 @@ public record EffectiveSettings(
                                 ""));
         Optional.ofNullable(container.getServiceReference(NodeTransport.class))
                 .map(container::getService)
+                .map(transport -> transport.tls().admin().status().mode())
                 .ifPresent(
-                        transport ->
+                        mode ->
                                 table.add(
                                         "tls.mode",
-                                        transport.tls().admin().status().mode(),
-                                        "TLS page",
+                                        mode,
+                                        mode.equals("disabled") ? DEFAULT : "TLS page",
                                         ""));
         if (seesConsole) {
             console.read()
