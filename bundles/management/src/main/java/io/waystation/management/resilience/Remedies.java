@@ -78,6 +78,8 @@ final class Remedies {
                     "Start a node that has the key, or run 'waystation secrets unlock'. See"
                             + " docs/secrets.md.";
             case "SECRETS_DISCARDED", "SECRETS_KEY_FILE" -> "See docs/secrets.md.";
+            case "SECURITY_CHANGE_HELD" ->
+                    "If the change is intended, run 'waystation node confirm-settings NODE'.";
             case "DISK_STALLED" -> "Check the disk.";
             case "DUPLICATE_NODE" -> "To add a node, use 'waystation node join-token', not a copy.";
             case "CLOCK_SKEW" -> "Synchronize the clocks.";

@@ -1,5 +1,7 @@
 package io.waystation.management.site;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+
 import io.waystation.management.rules.SiteRules;
 
 import org.jspecify.annotations.Nullable;
@@ -38,4 +40,4 @@ record SiteReport(
         String issuers,
         List<String> problems,
         @Nullable Map<String, String> consoles,
-        @Nullable SiteRules dataSettings) {}
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable SiteRules dataSettings) {}
