@@ -7,8 +7,10 @@ import io.waystation.management.rpc.NodeCall;
 import io.waystation.management.rpc.NodeCalls;
 import io.waystation.management.rules.NodeRules;
 import io.waystation.management.rules.SiteRules;
+import io.waystation.management.state.Controller;
 import io.waystation.management.state.KeyValueCache;
 import io.waystation.management.state.LocalSettings;
+import io.waystation.management.transfer.MirroredSections;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
@@ -109,6 +111,13 @@ public record LocalSite(
 
     SiteLedger refresh() {
         return new SiteLedger(translate(configurations()::refresh));
+    }
+
+    /** Returns the sections that this site shares in the given pairing. */
+    MirroredSections sections(SiteLedger ledger) {
+        return new MirroredSections(
+                Optional.of(new Controller(container)).filter(_ -> !topology().isEmpty()),
+                ledger::configuration);
     }
 
     boolean isChangeable() {

@@ -4,9 +4,7 @@ import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.rpc.NodeCall;
 import io.waystation.management.rpc.NodeCalls;
-import io.waystation.management.state.Controller;
 import io.waystation.management.state.LocalSettings;
-import io.waystation.management.transfer.MirroredSections;
 import io.waystation.spi.settings.Owner;
 import io.waystation.spi.settings.Setting;
 import io.waystation.spi.settings.catalog.SettingsCatalog;
@@ -18,7 +16,6 @@ import org.osgi.framework.BundleContext;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -112,15 +109,11 @@ public record SiteComparison(LocalSite local) {
             }
         }
         SiteLedger ledger = local.ledger();
-        MirroredSections sections =
-                new MirroredSections(
-                        Optional.of(new Controller(local.container()))
-                                .filter(_ -> !local.topology().isEmpty()),
-                        ledger::configuration);
+
         return new SiteProfile(
                 ledger.site(),
                 settings,
-                sections.digests(local.shared().current()),
+                local.sections(ledger).digests(local.shared().current()),
                 Authorities.of(local.issuers()),
                 ledger.knownAuthorities());
     }

@@ -175,7 +175,11 @@ record SiteJoin(LocalSite local, SiteToken token, boolean asWitness) {
         SiteReport primary = present(SiteMessage.Kind.JOIN, blank);
         Map<String, String> settings = new TreeMap<>(primary.settings());
         settings.put(SiteConfiguration.SITE, site());
-        return LocalSite.translate(() -> blank.withSettings(settings).merge(primary));
+        SiteLedger joined = LocalSite.translate(() -> blank.withSettings(settings).merge(primary));
+        if (primary.standalone()) {
+            local.sections(joined).clearRetentionOptions();
+        }
+        return joined;
     }
 
     private SiteReport present(SiteMessage.Kind kind, SiteLedger blank) {

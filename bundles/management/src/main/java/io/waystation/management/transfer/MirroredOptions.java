@@ -59,6 +59,11 @@ record MirroredOptions(Controller controller, Predicate<String> isLinked)
         return !retention.matches() || isLinked.test(retention.group(1));
     }
 
+    void clearRetention() {
+        new DocumentPart(controller, key -> RETENTION.matcher(key).matches() && isMirrored(key))
+                .replace(Map.of(), SiteSettings.AUTHOR);
+    }
+
     @Override
     public Map<String, String> write(Map<String, String> changes) {
         Map<String, String> desired = new TreeMap<>(changes);

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 
 /** The sections that this site shares with the other. Thread-safe; calls block. */
 public final class MirroredSections {
-    private final Optional<MirroredSection> options;
+    private final Optional<MirroredOptions> options;
     private final Supplier<SiteConfiguration> site;
 
     /**
@@ -45,8 +45,19 @@ public final class MirroredSections {
                         .allMatch(stored.values()::containsKey);
     }
 
+    /**
+     * Removes this site's retention options of the linked groups. A standalone primary has no
+     * options that would replace them.
+     *
+     * @throws io.waystation.management.ManagementException FAILED without a controller leader
+     */
+    public void clearRetentionOptions() {
+        options.ifPresent(MirroredOptions::clearRetention);
+    }
+
     List<MirroredSection> all() {
-        return Stream.concat(Stream.of(SettingsSection.values()), options.stream()).toList();
+        return Stream.<MirroredSection>concat(Stream.of(SettingsSection.values()), options.stream())
+                .toList();
     }
 
     /** Everything that the sections depend on. It is cheap to read and to compare. */

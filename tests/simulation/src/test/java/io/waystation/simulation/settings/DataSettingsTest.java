@@ -19,6 +19,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -78,11 +80,7 @@ final class DataSettingsTest {
                                 .findValuesAsText("effective")
                                 .equals(List.of("168", "168")));
 
-        long seen = nodes.api("a2").get("/configuration").path("revision").asLong();
-        nodes.api("a2")
-                .post(
-                        "/configuration",
-                        Map.of("seen", seen, "changes", Map.of("group.g1.retentionHours", "24")));
+        setGroupHours("a2", "24");
         nodes.await("the requested deletion", () -> trimAndCount("a2") == 0);
     }
 
@@ -98,6 +96,8 @@ final class DataSettingsTest {
         awaitHours("b1", "168");
         nodes.awaitComplete();
         nodes.api("a1").post("/dr/switchover", Map.of("to", "b"));
+        // The log is kept for the other site until that has become the mirror.
+        nodes.awaitComplete();
 
         assertEquals(MESSAGES, trimAndCount("b1"));
         awaitAlarm("b1", "but 168 is in force");
@@ -106,6 +106,31 @@ final class DataSettingsTest {
         restartOnDay4("a1");
         awaitHours("b1", "48");
         assertEquals(MESSAGES, trimAndCount("b1"), "a change from the mirror needs confirmation");
+        nodes.api("b1").post(GROUP + "/retention/confirm", Map.of());
+        nodes.await("the confirmed deletion", () -> trimAndCount("b1") == 0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aLimitThatTheMirrorHadBeforeThePairingDeletesNothing(boolean isPrimaryStandalone)
+            throws Exception {
+        if (isPrimaryStandalone) {
+            nodes.startStandalone("a1");
+        } else {
+            nodes.startInCluster("a1", "g1");
+        }
+        nodes.startInCluster("b1", "g1");
+        fill("a1");
+        save("a1", "7d");
+        setGroupHours("b1", "1");
+        nodes.pair(Map.of());
+        restartOnDay4("a1");
+        restartOnDay4("b1");
+        nodes.awaitComplete();
+        nodes.api("a1").post("/dr/switchover", Map.of("to", "b"));
+        nodes.awaitComplete();
+
+        assertEquals(MESSAGES, trimAndCount("b1"));
     }
 
     @Test
@@ -156,6 +181,14 @@ final class DataSettingsTest {
 
         nodes.startInCluster("a2", "g1");
         awaitAlarm("a1", "should share: broker.inSyncLagMs.");
+    }
+
+    private void setGroupHours(String node, String hours) {
+        long seen = nodes.api(node).get("/configuration").path("revision").asLong();
+        nodes.api(node)
+                .post(
+                        "/configuration",
+                        Map.of("seen", seen, "changes", Map.of("group.g1.retentionHours", hours)));
     }
 
     private void save(String node, String retention) {

@@ -66,6 +66,9 @@ final class SiteDifferencesTest {
 
         nodes.api("b1").post("/dr/confirm-ca", Map.of());
         awaitSurvival();
+
+        nodes.cut();
+        assertReported("cannot be compared");
     }
 
     private void enforceTls(String node) {
