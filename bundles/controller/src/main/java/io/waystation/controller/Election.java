@@ -2,6 +2,7 @@ package io.waystation.controller;
 
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
+import io.waystation.spi.cluster.FeatureLevel;
 
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +50,12 @@ public record Election(
         /** The previous master handed over to a replica that returned with a longer log. */
         YIELDED,
 
+        /** The previous master handed over because its disk was slow. */
+        SLOW_DISK,
+
+        /** The previous master handed over because its client port was unreachable. */
+        PORT_UNREACHABLE,
+
         /** The previous master handed over at an operator's request. */
         OPERATOR,
         /** The previous master handed over to rebalance masters across the nodes. */
@@ -67,10 +74,19 @@ public record Election(
         /** The replicas of a disaster-recovery mirror restarted with a snapshot of the primary. */
         SEEDED;
 
-        /** Returns the cause that stands for this one below feature level 3. */
+        /**
+         * Returns the feature level from which this cause is recorded instead of {@link #general}.
+         */
+        public FeatureLevel level() {
+            return this == SLOW_DISK || this == PORT_UNREACHABLE
+                    ? FeatureLevel.V4
+                    : FeatureLevel.V3;
+        }
+
+        /** Returns the cause that stands for this one in all releases. */
         public Cause general() {
             return switch (this) {
-                case YIELDED, OPERATOR -> HANDED_OVER;
+                case YIELDED, SLOW_DISK, PORT_UNREACHABLE, OPERATOR -> HANDED_OVER;
                 case AUTO_BALANCED -> BALANCED;
                 default -> this;
             };

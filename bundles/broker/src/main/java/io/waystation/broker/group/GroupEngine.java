@@ -147,7 +147,11 @@ public final class GroupEngine {
         lifecycle =
                 new ReplicaLifecycle(
                         setup,
-                        new WatchedLog(setup.group(), store.log(), site.state()::heldIndex),
+                        new WatchedLog(
+                                setup.group(),
+                                store.log(),
+                                site.state()::heldIndex,
+                                environment.clock()),
                         environment,
                         executor,
                         epochs,

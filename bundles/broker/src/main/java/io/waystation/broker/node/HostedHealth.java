@@ -9,6 +9,7 @@ import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.env.SerialExecutor;
 import io.waystation.spi.health.DiskActivity;
 import io.waystation.spi.health.DiskUser;
+import io.waystation.spi.health.WatchedReplica;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -44,6 +45,11 @@ final class HostedHealth implements DiskUser, NodeAlarmSource {
     @Override
     public List<DiskActivity> activities() {
         return engines().flatMap(engine -> engine.control().diskActivities().stream()).toList();
+    }
+
+    @Override
+    public List<WatchedReplica> replicas() {
+        return engines().map(engine -> engine.control().watch()).toList();
     }
 
     /**

@@ -31,4 +31,9 @@ record VoterDiskUser(Supplier<Optional<VoterHost>> voter) implements DiskUser {
     public Set<NodeId> quorum() {
         return voter.get().map(host -> host.state().voters().nodes()).orElse(Set.of());
     }
+
+    @Override
+    public boolean resignLeadership() {
+        return voter.get().map(VoterHost::resign).orElse(false);
+    }
 }

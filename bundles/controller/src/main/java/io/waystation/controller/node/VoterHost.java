@@ -163,6 +163,14 @@ final class VoterHost implements VoterPorts, Membership, AutoCloseable {
         return leader != null && !leader.equals(self);
     }
 
+    /**
+     * Starts a leadership transfer, and returns true, if this voter leads. Thread-safe; never
+     * blocks.
+     */
+    boolean resign() {
+        return machine.isLeading() && executor.execute(this::handOver);
+    }
+
     void disconnected(NodeId peer) {
         executor.execute(() -> voter.disconnected(peer));
     }

@@ -276,7 +276,7 @@ public final class NodeMastership implements MastershipProvider, AutoCloseable {
 
     /** Reports why a term began. Voters of earlier releases know only the general causes. */
     void reportCause(GroupName group, Term term, Election.Cause cause) {
-        boolean isKnown = environment.features().isEnabled(FeatureLevel.V3);
+        boolean isKnown = environment.features().isEnabled(cause.level());
         reportElection(group, Election.causedBy(term, isKnown ? cause : cause.general()));
     }
 

@@ -22,6 +22,7 @@ import io.waystation.spi.Term;
 import io.waystation.spi.mastership.GroupDecision;
 import io.waystation.spi.mastership.GroupWish;
 import io.waystation.spi.mastership.LogEnd;
+import io.waystation.spi.mastership.MasterFault;
 import io.waystation.spi.mastership.Mastership;
 import io.waystation.spi.mastership.NextEra;
 import io.waystation.spi.mastership.ReplicaIdentity;
@@ -55,6 +56,12 @@ final class ReplicaMastership implements Mastership {
      */
     private static final long WRITE_PAUSE_NS = 1_000_000_000;
 
+    /**
+     * How long a resignation explains a change of master in a group that elects its own. A replica
+     * on a slow disk learns of its successor late.
+     */
+    private static final long RESIGNATION_NS = TimeUnit.SECONDS.toNanos(30);
+
     /** The options that the broker applies under every replication strategy. */
     private static final Set<String> STRATEGY_INDEPENDENT_OPTIONS =
             Set.of(GroupOptions.RETENTION_HOURS, GroupOptions.RETENTION_BYTES);
@@ -85,9 +92,12 @@ final class ReplicaMastership implements Mastership {
     private volatile boolean isDrained;
 
     /**
-     * The decision under which this master last offered its role to a replica with a longer log.
+     * The nodes that may lead a group that elects its own master: its members that are not drained.
      */
-    private @Nullable GroupDecision yieldedAt;
+    private List<NodeId> electable = List.of();
+
+    /** The hand-over that this master has started of its own accord, until its outcome is known. */
+    private volatile @Nullable Resignation resignation;
 
     private volatile boolean isVerified = true;
 
@@ -126,6 +136,8 @@ final class ReplicaMastership implements Mastership {
      *     Reaffirm}, so that the master regains its lease; {@link Long#MAX_VALUE} for no deadline
      */
     private record PendingCommand(GroupCommand command, long version, long deadlineNs) {}
+
+    private record Resignation(Cause cause, long startNs) {}
 
     ReplicaMastership(Incarnation incarnation, NodeMastership node) {
         this.incarnation = incarnation;
@@ -266,9 +278,43 @@ final class ReplicaMastership implements Mastership {
         node.executor()
                 .execute(
                         () -> {
-                            yieldedAt = expected;
-                            handOver(request, () -> common);
+                            if (handOver(request, () -> common)) {
+                                recordResignation(Cause.YIELDED);
+                            }
                         });
+    }
+
+    @Override
+    public void resign(List<NodeId> candidates, MasterFault fault) {
+        Cause cause =
+                switch (fault) {
+                    case SLOW_DISK -> Cause.SLOW_DISK;
+                    case PORT_UNREACHABLE -> Cause.PORT_UNREACHABLE;
+                };
+        node.executor()
+                .execute(
+                        () ->
+                                candidates.stream()
+                                        .filter(this::isElectable)
+                                        .findFirst()
+                                        .ifPresent(successor -> resignTo(successor, cause)));
+    }
+
+    private boolean isElectable(NodeId candidate) {
+        return latest == null
+                ? electable.contains(candidate)
+                : Configuration.masterPenalty(latest.options(), candidate) == 0;
+    }
+
+    private void resignTo(NodeId successor, Cause cause) {
+        long version = latest == null ? 0 : latest.version();
+        if (handOver(new HandOverRequest(incarnation.group(), version, successor))) {
+            recordResignation(cause);
+        }
+    }
+
+    private void recordResignation(Cause cause) {
+        resignation = new Resignation(cause, node.environment().clock().monotonicNs());
     }
 
     @Override
@@ -304,9 +350,17 @@ final class ReplicaMastership implements Mastership {
     @Override
     public void succeeded(Term term) {
         // The controller's own elections are explained when their decision arrives.
-        if (selfElected != null && (isStopping || isDrained)) {
+        if (selfElected == null) {
+            return;
+        }
+        Resignation last = resignation;
+        resignation = null;
+        if (isStopping || isDrained) {
             node.reportCause(incarnation.group(), term, isStopping ? Cause.STOPPED : Cause.DRAINED);
             isStopping = false;
+        } else if (last != null
+                && node.environment().clock().monotonicNs() - last.startNs() < RESIGNATION_NS) {
+            node.reportCause(incarnation.group(), term, last.cause());
         }
     }
 
@@ -393,9 +447,11 @@ final class ReplicaMastership implements Mastership {
 
     void onDesiredState(GroupWish desiredState) {
         applyOptions(desiredState.options());
-        isDrained =
-                desiredState.drained().contains(incarnation.node())
-                        || !desiredState.members().contains(incarnation.node());
+        electable =
+                desiredState.members().stream()
+                        .filter(member -> !desiredState.drained().contains(member))
+                        .toList();
+        isDrained = !electable.contains(incarnation.node());
         Objects.requireNonNull(selfElected).want(desiredState);
     }
 
@@ -428,13 +484,14 @@ final class ReplicaMastership implements Mastership {
             node.reportElection(
                     incarnation.group(), Election.causedBy(decision.term(), Cause.STOPPED));
         }
-        if (yieldedAt != null && decision.version() > yieldedAt.version()) {
+        Resignation last = resignation;
+        if (last != null && latest != null) {
             // A decision in the same term ends the attempt, and this replica remains master.
-            if (decision.term().equals(yieldedAt.term().next())
+            if (decision.term().equals(latest.term().next())
                     && decision.inSync().contains(incarnation.node())) {
-                node.reportCause(incarnation.group(), decision.term(), Cause.YIELDED);
+                node.reportCause(incarnation.group(), decision.term(), last.cause());
             }
-            yieldedAt = null;
+            resignation = null;
         }
         latest = decision;
         applyOptions(decision.options());
@@ -490,14 +547,16 @@ final class ReplicaMastership implements Mastership {
      * Starts a hand-over. The master first releases its lease and does not regain it at this group
      * version, whatever the outcome. It keeps sending heartbeats, so that no election starts
      * meanwhile.
+     *
+     * @return false if the request is stale or a hand-over is in flight
      */
-    void handOver(HandOverRequest request) {
+    boolean handOver(HandOverRequest request) {
         SelfElectedReplica replica = selfElected;
         if (replica != null) {
             replica.handOver(request.candidate());
-        } else {
-            handOver(request, incarnation.logEnd());
+            return true;
         }
+        return handOver(request, incarnation.logEnd());
     }
 
     /**
@@ -507,7 +566,7 @@ final class ReplicaMastership implements Mastership {
      * @param required supplies the log end that the candidate must reach; called after the lease is
      *     released
      */
-    private void handOver(HandOverRequest request, Supplier<LogEnd> required) {
+    private boolean handOver(HandOverRequest request, Supplier<LogEnd> required) {
         GroupDecision now = latest;
         boolean isInFlight = pending != null && pending.command() instanceof HandOver;
         if (isInFlight
@@ -515,7 +574,7 @@ final class ReplicaMastership implements Mastership {
                 || now.version() != request.version()
                 || !now.isMaster(incarnation.node())
                 || !now.inSync().contains(request.candidate())) {
-            return;
+            return false;
         }
         synchronized (leaseLock) {
             pausedNs = node.environment().clock().monotonicNs();
@@ -534,6 +593,7 @@ final class ReplicaMastership implements Mastership {
                         command,
                         now.version(),
                         node.ports().moment().monotonicNs() + HAND_OVER_NS));
+        return true;
     }
 
     private void submit(PendingCommand next) {

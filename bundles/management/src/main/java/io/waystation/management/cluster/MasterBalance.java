@@ -1,6 +1,9 @@
 package io.waystation.management.cluster;
 
 import io.waystation.management.connect.BrokerGroup;
+import io.waystation.management.connect.FailingReplicas;
+import io.waystation.spi.GroupName;
+import io.waystation.spi.NodeId;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -10,7 +13,8 @@ import java.util.Optional;
 
 /**
  * Plans handovers that spread the masters evenly across the nodes. A master is moved if its node
- * has at least two more masters than a node that can take over. Each group moves at most once.
+ * has at least two more masters than a node that can take over. Each group moves at most once, and
+ * never to a failing replica.
  */
 public final class MasterBalance {
 
@@ -21,8 +25,10 @@ public final class MasterBalance {
     private final Map<String, Integer> masterCounts = new HashMap<>();
 
     private final List<BrokerGroup> unmoved;
+    private final FailingReplicas failing;
 
-    private MasterBalance(List<BrokerGroup> groups) {
+    private MasterBalance(List<BrokerGroup> groups, FailingReplicas failing) {
+        this.failing = failing;
         unmoved = new ArrayList<>(groups);
         groups.forEach(group -> masterCounts.merge(group.master(), 1, Integer::sum));
     }
@@ -31,8 +37,8 @@ public final class MasterBalance {
      * Returns the handovers that balance the masters. The list is empty if they are as balanced as
      * the replicas allow.
      */
-    public static List<HandOver> plan(List<BrokerGroup> groups) {
-        MasterBalance balance = new MasterBalance(groups);
+    public static List<HandOver> plan(List<BrokerGroup> groups, FailingReplicas failing) {
+        MasterBalance balance = new MasterBalance(groups, failing);
         List<HandOver> planned = new ArrayList<>();
         for (Optional<HandOver> next = balance.next(); next.isPresent(); next = balance.next()) {
             planned.add(next.get());
@@ -51,7 +57,10 @@ public final class MasterBalance {
                 int difference = count(group.master()) - count(member);
                 int gain = 2 * difference + (member.equals(group.members().getFirst()) ? 1 : 0);
                 HandOver planned = HandOver.of(group, member);
-                if (difference > 1 && gain > bestGain && planned.isPossible()) {
+                if (difference > 1
+                        && gain > bestGain
+                        && planned.isPossible()
+                        && !failing.contains(new GroupName(group.name()), new NodeId(member))) {
                     bestGain = gain;
                     best = planned;
                 }

@@ -28,7 +28,15 @@ public record MasterChange(String group, RoleChange change) {
             return Kind.REELECTION;
         }
         return switch (cause) {
-            case HANDED_OVER, YIELDED, OPERATOR, BALANCED, AUTO_BALANCED, DRAINED, STOPPED ->
+            case HANDED_OVER,
+                    YIELDED,
+                    SLOW_DISK,
+                    PORT_UNREACHABLE,
+                    OPERATOR,
+                    BALANCED,
+                    AUTO_BALANCED,
+                    DRAINED,
+                    STOPPED ->
                     Kind.HANDOVER;
             case UNKNOWN, REPLICAS, FIRST, LOST, LOST_MESSAGES, STRATEGY, SEEDED ->
                     isFailover() ? Kind.FAILOVER : Kind.OTHER;

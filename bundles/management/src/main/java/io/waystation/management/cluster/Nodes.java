@@ -120,7 +120,7 @@ public final class Nodes {
 
     /** Returns the handovers that would rebalance the masters, or none if they are balanced. */
     public List<HandOver> previewBalance() {
-        return MasterBalance.plan(groups.list());
+        return MasterBalance.plan(groups.list(), reader.failing());
     }
 
     /**

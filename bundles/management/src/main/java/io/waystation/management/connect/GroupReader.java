@@ -41,6 +41,7 @@ public final class GroupReader {
     private final Cluster cluster;
     private final Controller controller;
     private final MirrorReplicas mirrors;
+    private final FailingReplicas failing;
 
     /**
      * A snapshot of the cluster, gathered at approximately one point in time.
@@ -58,6 +59,11 @@ public final class GroupReader {
         this.cluster = cluster;
         controller = new Controller(container);
         mirrors = new MirrorReplicas(container);
+        failing = FailingReplicas.reportedIn(container);
+    }
+
+    public FailingReplicas failing() {
+        return failing;
     }
 
     public Reading read() {

@@ -20,6 +20,7 @@ final class AlarmFindings {
                     "BACKUP_IN_DATA",
                     "BELOW_MIN_ZONES",
                     "DISK_PRESSURE",
+                    "DISK_SLOW",
                     "DR_FAILOVER",
                     "VOTER_REBUILT",
                     "VOTER_SUPERSEDED",

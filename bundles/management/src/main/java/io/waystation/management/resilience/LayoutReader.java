@@ -7,6 +7,8 @@ import io.waystation.controller.PortAllocator;
 import io.waystation.controller.admin.ControllerView;
 import io.waystation.management.ManagementException;
 import io.waystation.management.alert.NodeAlarms;
+import io.waystation.management.cluster.HandOver;
+import io.waystation.management.cluster.MasterBalance;
 import io.waystation.management.cluster.Nodes;
 import io.waystation.management.connect.BrokerGroup;
 import io.waystation.management.connect.GroupReader;
@@ -69,6 +71,11 @@ public final class LayoutReader {
 
     GroupReader.Reading readGroups() {
         return groups.read();
+    }
+
+    /** Returns the handovers that would balance the masters. */
+    List<HandOver> balance(GroupReader.Reading reading) {
+        return MasterBalance.plan(reading.groups(), groups.failing());
     }
 
     /** Returns a finding for each alarm of a node or replica. */

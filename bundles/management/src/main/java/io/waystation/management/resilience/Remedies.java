@@ -80,7 +80,7 @@ final class Remedies {
             case "SECRETS_DISCARDED", "SECRETS_KEY_FILE" -> "See docs/secrets.md.";
             case "SECURITY_CHANGE_HELD" ->
                     "If the change is intended, run 'waystation node confirm-settings NODE'.";
-            case "DISK_STALLED" -> "Check the disk.";
+            case "DISK_SLOW", "DISK_STALLED" -> "Check the disk.";
             case "DUPLICATE_NODE" -> "To add a node, use 'waystation node join-token', not a copy.";
             case "CLOCK_SKEW" -> "Synchronize the clocks.";
             default -> "See docs/alarms.md.";

@@ -10,7 +10,6 @@ import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Role;
 import io.waystation.management.cluster.HandOver;
-import io.waystation.management.cluster.MasterBalance;
 import io.waystation.management.cluster.Nodes;
 import io.waystation.management.config.ClusterConfiguration;
 import io.waystation.management.connect.GroupReader;
@@ -107,10 +106,7 @@ public final class Resilience {
         }
         return new ResilienceCheck(reader.layout(reading))
                 .report(
-                        MasterBalance.plan(reading.groups()).stream()
-                                .map(HandOver::from)
-                                .distinct()
-                                .toList(),
+                        reader.balance(reading).stream().map(HandOver::from).distinct().toList(),
                         findings);
     }
 
@@ -185,10 +181,7 @@ public final class Resilience {
                                     Reason.INVALID, "belowMinZones must be refuse or degrade");
                 };
         ClusterLayout current = reader.layout(reading);
-        return new Repair(
-                current,
-                RepairPlanner.repair(current, choice),
-                MasterBalance.plan(reading.groups()));
+        return new Repair(current, RepairPlanner.repair(current, choice), reader.balance(reading));
     }
 
     private RepairPlan plan(Repair repair, String belowMinZones) {

@@ -4,6 +4,7 @@ import io.waystation.management.ManagementException;
 import io.waystation.management.alert.Setting;
 import io.waystation.management.cluster.MasterBalance;
 import io.waystation.management.connect.BrokerGroup;
+import io.waystation.management.connect.FailingReplicas;
 import io.waystation.management.state.KeyValueCache;
 
 import org.slf4j.Logger;
@@ -63,7 +64,7 @@ final class MasterRebalancer {
      *
      * @param groups the current state of all groups
      */
-    void poll(long nowMs, List<BrokerGroup> groups) {
+    void poll(long nowMs, List<BrokerGroup> groups, FailingReplicas failing) {
         Map<String, Roles> now = new TreeMap<>();
         groups.forEach(group -> now.put(group.name(), Roles.of(group)));
         if (!now.equals(lastRoles)) {
@@ -74,7 +75,7 @@ final class MasterRebalancer {
                 TimeUnit.SECONDS.toMillis(Setting.SPREAD_SECONDS.numberIn(settings.current()));
         boolean isStable = quietMs > 0 && nowMs - sinceMs >= quietMs;
         if (isStable
-                && !MasterBalance.plan(groups).isEmpty()
+                && !MasterBalance.plan(groups, failing).isEmpty()
                 && isOnDuty.getAsBoolean()
                 && isBusy.compareAndSet(false, true)) {
             sinceMs = nowMs;

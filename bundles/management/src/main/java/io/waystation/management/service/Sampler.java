@@ -171,7 +171,7 @@ final class Sampler implements AutoCloseable {
         Map<Cause, Long> found = new HashMap<>();
         try {
             groups = reader.groups(reports);
-            masters.poll(nowMs, groups);
+            masters.poll(nowMs, groups, reader.failing());
         } catch (ManagementException e) {
             groups = GroupReader.standalone(reports);
             found.put(new Cause(Kind.NO_CONTROLLER, ""), 0L);

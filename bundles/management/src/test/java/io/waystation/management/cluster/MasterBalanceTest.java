@@ -50,7 +50,7 @@ public final class MasterBalanceTest {
     }
 
     private static List<String> plan(BrokerGroup... groups) {
-        return MasterBalance.plan(List.of(groups)).stream()
+        return MasterBalance.plan(List.of(groups), (_, _) -> false).stream()
                 .map(each -> each.group() + ": " + each.from() + " to " + each.to())
                 .toList();
     }
@@ -88,6 +88,17 @@ public final class MasterBalanceTest {
         assertEquals(
                 List.of("g2: n1 to n3"),
                 plan(group("g1", "n1", "n1"), group("g2", "n1", "n1", "n3")));
+    }
+
+    @Test
+    void skipsFailingReplicas() {
+        List<BrokerGroup> groups =
+                Stream.of("g1", "g2", "g3")
+                        .map(name -> group(name, "n1", "n1", "n2", "n3"))
+                        .toList();
+        assertEquals(
+                List.of(new HandOver("g1", "n1", "n3", "")),
+                MasterBalance.plan(groups, (_, node) -> node.value().equals("n2")));
     }
 
     @Test

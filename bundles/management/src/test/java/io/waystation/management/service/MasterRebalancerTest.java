@@ -50,7 +50,7 @@ final class MasterRebalancerTest {
     }
 
     private int rebalancesAt(int second, List<BrokerGroup> groups) {
-        masters.poll(second * 1_000L, groups);
+        masters.poll(second * 1_000L, groups, (_, _) -> false);
         return count;
     }
 

@@ -1,8 +1,10 @@
 package io.waystation.spi.health;
 
+import io.waystation.spi.NodeId;
+
 import org.osgi.annotation.versioning.ProviderType;
 
-/** An OSGi service that reports whether this node's disk has stalled. Thread-safe; never blocks. */
+/** An OSGi service that reports stalled and slow disks. Thread-safe; never blocks. */
 @ProviderType
 public interface DiskHealth {
     /**
@@ -10,4 +12,12 @@ public interface DiskHealth {
      * DISK_STALLED} alarm is active.
      */
     boolean isStalled();
+
+    /**
+     * Returns whether the disk of a node of this cluster is known to be slow, or was slow so
+     * recently that the node should not become master.
+     */
+    default boolean isSlow(NodeId node) {
+        return false;
+    }
 }

@@ -41,4 +41,19 @@ public interface DiskUser {
     default Set<NodeId> quorum() {
         return Set.of();
     }
+
+    /** Returns this component's replicas of broker groups. */
+    default List<WatchedReplica> replicas() {
+        return List.of();
+    }
+
+    /**
+     * Starts transferring the leadership of this component's {@link #quorum}, because this node's
+     * disk is slow.
+     *
+     * @return false if this node is not the leader
+     */
+    default boolean resignLeadership() {
+        return false;
+    }
 }

@@ -5,6 +5,7 @@ import io.waystation.spi.Term;
 
 import org.osgi.annotation.versioning.ProviderType;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -111,6 +112,25 @@ public interface Mastership {
      * @return false if the controller elects this group's master and this replica is not the master
      */
     default boolean handOver() {
+        return false;
+    }
+
+    /**
+     * Like {@link #handOver}, for a master that does not serve its clients. The election history
+     * records the fault.
+     *
+     * @param candidates in-sync replicas, of which the first that is not drained is chosen. Without
+     *     one, the call has no effect
+     */
+    default void resign(List<NodeId> candidates, MasterFault fault) {
+        // The default implementation has no controller to notify.
+    }
+
+    /**
+     * Returns whether a peer's disk is so much slower than this node's that the peer should be
+     * outside the in-sync set, if the group can spare it.
+     */
+    default boolean isSlow(NodeId peer) {
         return false;
     }
 

@@ -4,8 +4,11 @@ import io.waystation.spi.NodeId;
 import io.waystation.spi.alarm.NodeAlarmSource;
 import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.env.SerialExecutor;
+import io.waystation.spi.health.ClientPortHealth;
 import io.waystation.spi.health.DiskActivity;
 import io.waystation.spi.health.DiskUser;
+import io.waystation.spi.health.FsyncProgress;
+import io.waystation.spi.health.WatchedReplica;
 import io.waystation.spi.transport.ChannelListener;
 import io.waystation.spi.transport.NodeChannel;
 import io.waystation.spi.transport.NodeTransport;
@@ -17,27 +20,28 @@ import org.slf4j.LoggerFactory;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * Raises an alarm when this node's disk stalls. If healthy nodes can take over, it also suspends
- * this node's replication and election channels.
+ * this node's replication and election channels. It measures the disk's latency too, and supplies
+ * the {@link ReplacementPolicy} with that of all nodes.
  *
- * <p>Once the disk has stalled for half of the stall timeout, the node sends its peers a health
- * request on every tick. A peer responds only after a successful fsync, and only if its own disk is
- * making progress. A late response is ignored, so no node suspends its channels when all disks are
- * slow.
+ * <p>While the disk appears slow, or once it has stalled for half of the stall timeout, the node
+ * sends its peers a health request on every tick. A peer responds only after a successful fsync,
+ * and only if its own disk is making progress. A late response is ignored, so no node suspends its
+ * channels when all disks are slow.
  *
  * <p>{@link #tick} must be called from a single thread. It never accesses the disk and never writes
  * log messages. All other methods are thread-safe.
@@ -45,6 +49,10 @@ import java.util.regex.Pattern;
 final class DiskWatchdog implements NodeAlarmSource, ChannelListener, AutoCloseable {
     static final long TICK_MS = 500;
     static final String ALARM = "DISK_STALLED";
+    static final String SLOW_ALARM = "DISK_SLOW";
+
+    /** How long a peer's report of its disk's speed is valid. */
+    private static final int REPORT_TICKS = 6;
 
     private static final Logger LOG = LoggerFactory.getLogger(DiskWatchdog.class);
 
@@ -55,7 +63,10 @@ final class DiskWatchdog implements NodeAlarmSource, ChannelListener, AutoClosea
     private static final Predicate<String> SUSPENDED =
             Pattern.compile("group/.*|log\\d+-.*|controller|mastership|duty-.*").asMatchPredicate();
 
-    /** The message types. A message is the type byte followed by the requester's tick number. */
+    /**
+     * The message types. A message is the type byte, the requester's tick number and, optionally,
+     * the sender's {@link DiskSpeed}.
+     */
     private static final byte REQUEST = 1;
 
     private static final byte HEALTHY = 2;
@@ -69,6 +80,8 @@ final class DiskWatchdog implements NodeAlarmSource, ChannelListener, AutoClosea
      */
     record Io(DiskProbe probe, Executor probeThread, Executor logThread) {}
 
+    private record Report(DiskSpeed speed, long receivedTick) {}
+
     private final int timeoutTicks;
 
     /** The maximum latency of a healthy disk, in ticks. */
@@ -81,6 +94,9 @@ final class DiskWatchdog implements NodeAlarmSource, ChannelListener, AutoClosea
     private final NodeChannel channel;
     private final StallDetector detector = new StallDetector();
     private final OwnProbe probe = new OwnProbe();
+    private final SlowDiskDetector slowness;
+    private final ReplacementPolicy policy;
+    private final Map<NodeId, Report> reports = new ConcurrentHashMap<>();
 
     /**
      * For each peer, the tick number of its latest health request that this node has not answered
@@ -95,7 +111,8 @@ final class DiskWatchdog implements NodeAlarmSource, ChannelListener, AutoClosea
 
     private volatile Wait longest = Wait.NONE;
     private volatile @Nullable ReplicaAlarm alarm;
-    private long tick;
+    private volatile DiskSpeed speed = new DiskSpeed(DiskSpeed.State.NORMAL, 0);
+    private volatile long tick;
     private boolean isWithdrawn;
 
     DiskWatchdog(
@@ -103,6 +120,7 @@ final class DiskWatchdog implements NodeAlarmSource, ChannelListener, AutoClosea
             NodeTransport transport,
             ChannelSuspension suspension,
             Supplier<List<DiskUser>> users,
+            Supplier<Optional<ClientPortHealth>> ports,
             Io io) {
         this.timeoutTicks = (int) Math.ceilDiv(timeoutMs, TICK_MS);
         this.promptTicks = Math.max(2, timeoutTicks / 4);
@@ -110,6 +128,8 @@ final class DiskWatchdog implements NodeAlarmSource, ChannelListener, AutoClosea
         this.suspension = suspension;
         this.users = users;
         this.io = io;
+        this.slowness = new SlowDiskDetector(timeoutTicks);
+        this.policy = new ReplacementPolicy(transport.self(), ports, io.logThread());
         this.channel = transport.open("disk-health", this);
     }
 
@@ -118,16 +138,20 @@ final class DiskWatchdog implements NodeAlarmSource, ChannelListener, AutoClosea
      * alarm. Must be called every {@link #TICK_MS} milliseconds.
      */
     void tick() {
-        tick++;
+        long next = tick + 1;
+        tick = next;
         List<DiskUser> current = new ArrayList<>(users.get());
         current.add(probe);
         Wait wait = detector.sample(current);
         longest = wait;
+        checkSpeed(current);
         // The periodic probe detects a stall even on an idle node.
-        if (!requests.isEmpty() || tick % Math.max(1, timeoutTicks / 2) == 0) {
+        if (!requests.isEmpty()
+                || slowness.isSuspect()
+                || tick % Math.max(1, timeoutTicks / 2) == 0) {
             probe.start();
         }
-        if (wait.samples() >= timeoutTicks / 2 && !isWithdrawn) {
+        if (slowness.isSuspect() || (wait.samples() >= timeoutTicks / 2 && !isWithdrawn)) {
             transport.nodes().forEach(peer -> send(peer, REQUEST, tick));
         }
         if (wait.samples() >= timeoutTicks) {
@@ -137,9 +161,41 @@ final class DiskWatchdog implements NodeAlarmSource, ChannelListener, AutoClosea
         }
     }
 
+    private void checkSpeed(List<DiskUser> current) {
+        List<WatchedReplica> replicas =
+                current.stream().flatMap(user -> user.replicas().stream()).toList();
+        DiskSpeed now = slowness.sample(tick, replicas, probe.progress);
+        if (speed.isNormal() && !now.isNormal()) {
+            io.logThread()
+                    .execute(() -> LOG.warn("Alarm {}: {}", SLOW_ALARM, slowAlarm(now).message()));
+        } else if (!speed.isNormal() && now.isNormal()) {
+            io.logThread()
+                    .execute(() -> LOG.info("The disk is fast again; cleared {}", SLOW_ALARM));
+        }
+        speed = now;
+        reports.values().removeIf(report -> tick - report.receivedTick() > REPORT_TICKS);
+        Map<NodeId, DiskSpeed> peers = new HashMap<>();
+        reports.forEach((peer, report) -> peers.put(peer, report.speed()));
+        policy.apply(
+                tick,
+                current,
+                replicas,
+                new ReplacementPolicy.Disks(now, peers, responsivePeers()));
+    }
+
+    private ReplicaAlarm slowAlarm(DiskSpeed now) {
+        String condition = now.state() == DiskSpeed.State.SLOW ? "is slow" : "was slow recently";
+        return new ReplicaAlarm(
+                SLOW_ALARM,
+                "",
+                now.latencyMs(),
+                "The disk of node %s %s; an fsync takes %d ms."
+                        .formatted(transport.self(), condition, now.latencyMs()));
+    }
+
     private void stalled(Wait wait, List<DiskUser> current) {
         boolean isNew = alarm == null;
-        if (!isWithdrawn && canWithdraw(current)) {
+        if (!isWithdrawn && ReplacementPolicy.canWithdraw(current, responsivePeers())) {
             isWithdrawn = true;
             isNew = true;
             suspension.suspendChannels(SUSPENDED);
@@ -168,34 +224,39 @@ final class DiskWatchdog implements NodeAlarmSource, ChannelListener, AutoClosea
         io.logThread().execute(() -> LOG.warn("The disk responds again; cleared {}", ALARM));
     }
 
-    private boolean canWithdraw(List<DiskUser> current) {
-        Set<NodeId> healthy = new HashSet<>();
-        confirmed.forEach(
-                (peer, requestTick) -> {
-                    if (tick - requestTick <= promptTicks) {
-                        healthy.add(peer);
-                    }
-                });
-        return current.stream().anyMatch(user -> !Collections.disjoint(user.successors(), healthy))
-                && current.stream().allMatch(user -> hasMajority(user.quorum(), healthy));
-    }
-
-    private static boolean hasMajority(Set<NodeId> quorum, Set<NodeId> healthy) {
-        return quorum.isEmpty()
-                || quorum.stream().filter(healthy::contains).count() > quorum.size() / 2;
+    private Set<NodeId> responsivePeers() {
+        return confirmed.entrySet().stream()
+                .filter(response -> tick - response.getValue() <= promptTicks)
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
     }
 
     private void send(NodeId peer, byte kind, long requestTick) {
-        boolean unused =
-                channel.send(
-                        peer,
-                        ByteBuffer.allocate(MESSAGE_BYTES).put(kind).putLong(requestTick).flip());
+        ByteBuffer message =
+                ByteBuffer.allocate(MESSAGE_BYTES + DiskSpeed.BYTES).put(kind).putLong(requestTick);
+        boolean unused = channel.send(peer, speed.writeTo(message).flip());
+    }
+
+    boolean isStalled() {
+        return alarm != null;
+    }
+
+    boolean isSlow(NodeId node) {
+        if (node.equals(transport.self())) {
+            return !speed.isNormal();
+        }
+        Report report = reports.get(node);
+        return report != null && !report.speed().isNormal();
     }
 
     @Override
     public List<ReplicaAlarm> alarms() {
-        ReplicaAlarm active = alarm;
-        return active == null ? List.of() : List.of(active);
+        ReplicaAlarm stall = alarm;
+        if (stall != null) {
+            return List.of(stall);
+        }
+        DiskSpeed now = speed;
+        return now.isNormal() ? List.of() : List.of(slowAlarm(now));
     }
 
     @Override
@@ -206,7 +267,11 @@ final class DiskWatchdog implements NodeAlarmSource, ChannelListener, AutoClosea
                 requests.put(from, message.getLong());
             } else if (kind == HEALTHY) {
                 confirmed.put(from, message.getLong());
+            } else {
+                return;
             }
+            DiskSpeed.readFrom(message)
+                    .ifPresent(reported -> reports.put(from, new Report(reported, tick)));
         }
     }
 
@@ -227,21 +292,25 @@ final class DiskWatchdog implements NodeAlarmSource, ChannelListener, AutoClosea
      * health requests that arrived before the probe started.
      */
     private final class OwnProbe implements DiskUser {
-        private final AtomicLong completed = new AtomicLong();
-        private long started;
+        private volatile FsyncProgress progress = new FsyncProgress(false, 0, 0);
 
         void start() {
-            if (started == completed.get()) {
-                started++;
+            FsyncProgress before = progress;
+            if (!before.isWaiting()) {
+                progress = new FsyncProgress(true, before.completed(), before.totalNs());
+                long startNs = transport.clock().monotonicNs();
                 Map<NodeId, Long> pending = Map.copyOf(requests);
                 pending.forEach(requests::remove);
-                io.probeThread().execute(() -> run(pending));
+                io.probeThread().execute(() -> run(pending, startNs));
             }
         }
 
-        private void run(Map<NodeId, Long> pending) {
+        private void run(Map<NodeId, Long> pending, long startNs) {
             boolean isHealthy = io.probe().fsync() && longest.samples() < promptTicks;
-            completed.incrementAndGet();
+            FsyncProgress before = progress;
+            long durationNs = transport.clock().monotonicNs() - startNs;
+            progress =
+                    new FsyncProgress(false, before.completed() + 1, before.totalNs() + durationNs);
             if (isHealthy) {
                 pending.forEach((peer, requestTick) -> send(peer, HEALTHY, requestTick));
             }
@@ -249,9 +318,10 @@ final class DiskWatchdog implements NodeAlarmSource, ChannelListener, AutoClosea
 
         @Override
         public List<DiskActivity> activities() {
-            long done = completed.get();
+            FsyncProgress now = progress;
             return List.of(
-                    new DiskActivity("an fsync in the data directory", started > done, done));
+                    new DiskActivity(
+                            "an fsync in the data directory", now.isWaiting(), now.completed()));
         }
 
         @Override

@@ -1,11 +1,14 @@
 package io.waystation.transport.health;
 
+import io.waystation.spi.NodeId;
 import io.waystation.spi.alarm.NodeAlarmSource;
 import io.waystation.spi.alarm.ReplicaAlarm;
+import io.waystation.spi.health.ClientPortHealth;
 import io.waystation.spi.health.DiskHealth;
 import io.waystation.spi.health.DiskUser;
 import io.waystation.spi.transport.NodeTransport;
 
+import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
@@ -18,6 +21,7 @@ import org.slf4j.LoggerFactory;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
@@ -50,6 +54,9 @@ public final class DiskWatchdogComponent implements NodeAlarmSource, DiskHealth 
                     Thread.ofPlatform().daemon().name("disk-watchdog").factory());
     private final DiskWatchdog watchdog;
 
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+    private volatile @Nullable ClientPortHealth ports;
+
     @Activate
     public DiskWatchdogComponent(
             Settings settings,
@@ -61,6 +68,7 @@ public final class DiskWatchdogComponent implements NodeAlarmSource, DiskHealth 
                         transport,
                         suspension,
                         () -> users,
+                        () -> Optional.ofNullable(ports),
                         new DiskWatchdog.Io(
                                 DiskProbe.of(Path.of(settings.data_folder())),
                                 threadPerTask("disk-probe"),
@@ -107,7 +115,12 @@ public final class DiskWatchdogComponent implements NodeAlarmSource, DiskHealth 
 
     @Override
     public boolean isStalled() {
-        return !watchdog.alarms().isEmpty();
+        return watchdog.isStalled();
+    }
+
+    @Override
+    public boolean isSlow(NodeId node) {
+        return watchdog.isSlow(node);
     }
 
     @Deactivate

@@ -1,38 +1,31 @@
 package io.waystation.transport.health;
 
+import static io.waystation.transport.health.WatchedNode.TIMEOUT_TICKS;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.spi.NodeId;
-import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.env.SerialExecutor;
 import io.waystation.spi.env.ThreadEnvironment;
-import io.waystation.spi.health.DiskActivity;
-import io.waystation.spi.health.DiskUser;
-import io.waystation.spi.transport.ChannelListener;
-import io.waystation.spi.transport.NodeChannel;
-import io.waystation.spi.transport.NodeTransport;
 
 import org.junit.jupiter.api.Test;
 
-import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Runs three watchdogs in one thread. A step advances each by one tick. */
 class DiskWatchdogTest {
-    private static final int TIMEOUT_TICKS = 20;
 
-    private final Map<NodeId, Node> nodes = new LinkedHashMap<>();
-    private final Node n1 = new Node("n1");
-    private final Node n2 = new Node("n2");
-    private final Node n3 = new Node("n3");
+    private final Map<NodeId, WatchedNode> nodes = new LinkedHashMap<>();
+    private final WatchedNode n1 = new WatchedNode("n1", nodes);
+    private final WatchedNode n2 = new WatchedNode("n2", nodes);
+    private final WatchedNode n3 = new WatchedNode("n3", nodes);
 
     @Test
     void aStalledMasterWithdrawsAtTheTimeoutAndReturnsWithItsDisk() {
@@ -123,101 +116,7 @@ class DiskWatchdogTest {
 
     private void steps(int count) {
         for (int i = 0; i < count; i++) {
-            nodes.values().forEach(Node::step);
+            nodes.values().forEach(WatchedNode::step);
         }
-    }
-
-    private final class Node implements DiskUser, NodeTransport, NodeChannel {
-        final NodeId id;
-        final DiskWatchdog watchdog;
-        Predicate<String> suspended = _ -> false;
-        Set<NodeId> successors = Set.of();
-        Set<NodeId> quorum = Set.of();
-        Map<String, SerialExecutor> executors = Map.of();
-        boolean isLogWaiting;
-        long completed;
-        int probeTicks;
-        private Runnable probe;
-        private int probeAge;
-
-        Node(String name) {
-            id = new NodeId(name);
-            nodes.put(id, this);
-            watchdog =
-                    new DiskWatchdog(
-                            TIMEOUT_TICKS * DiskWatchdog.TICK_MS,
-                            this,
-                            names -> suspended = names,
-                            () -> List.of(this),
-                            new DiskWatchdog.Io(() -> true, task -> probe = task, _ -> {}));
-        }
-
-        void step() {
-            watchdog.tick();
-            if (probe != null && probeAge++ >= probeTicks) {
-                probe.run();
-                probe = null;
-                probeAge = 0;
-            }
-        }
-
-        boolean isWithdrawn() {
-            return suspended.test("mastership");
-        }
-
-        ReplicaAlarm alarm() {
-            return watchdog.alarms().getFirst();
-        }
-
-        @Override
-        public List<DiskActivity> activities() {
-            return List.of(new DiskActivity("the log", isLogWaiting, completed));
-        }
-
-        @Override
-        public Map<String, SerialExecutor> executors() {
-            return executors;
-        }
-
-        @Override
-        public Set<NodeId> successors() {
-            return successors;
-        }
-
-        @Override
-        public Set<NodeId> quorum() {
-            return quorum;
-        }
-
-        @Override
-        public NodeId self() {
-            return id;
-        }
-
-        @Override
-        public Set<NodeId> nodes() {
-            return nodes.keySet();
-        }
-
-        @Override
-        public NodeChannel open(String name, ChannelListener listener) {
-            return this;
-        }
-
-        @Override
-        public boolean send(NodeId to, ByteBuffer message) {
-            if (isConnected(to)) {
-                nodes.get(to).watchdog.received(id, message);
-            }
-            return isConnected(to);
-        }
-
-        @Override
-        public boolean isConnected(NodeId node) {
-            return !node.equals(id);
-        }
-
-        @Override
-        public void close() {}
     }
 }

@@ -20,6 +20,7 @@ import io.waystation.spi.store.StoreDamagedException;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -336,8 +337,28 @@ final class MasterRole implements Role {
                 }
             }
         }
+        removeSlowSlaves(next);
         if (!next.equals(inSync.confirmed().inSync())) {
             inSync.propose(next);
+        }
+    }
+
+    /**
+     * Removes the slaves with slow disks that the group can spare. Those that have only just caught
+     * up go first, so that two slow slaves do not take turns.
+     */
+    private void removeSlowSlaves(Set<NodeId> next) {
+        List<NodeId> slow =
+                next.stream()
+                        .filter(context.ports().mastership()::isSlow)
+                        .filter(node -> !inSync.contains(node) || holdsLease())
+                        .sorted(Comparator.comparing(inSync::contains))
+                        .toList();
+        for (NodeId node : slow) {
+            next.remove(node);
+            if (!quorum.isMetBy(next)) {
+                next.add(node);
+            }
         }
     }
 

@@ -23,6 +23,11 @@ record WriteQuorum(GroupOptions options, ZonePolicy zones) {
         return new WriteQuorum(own.with(decision.options()), ZonePolicy.of(decision.options()));
     }
 
+    /** Returns whether the replicas satisfy both minimums, even if writes could degrade. */
+    boolean isMetBy(Set<NodeId> replicas) {
+        return replicas.size() >= options.minInSync() && zones.isMetBy(replicas);
+    }
+
     /** Returns why writes are refused with this in-sync set, or null if they are accepted. */
     @Nullable String refusal(Set<NodeId> inSync) {
         if (options.belowMinimum() == BelowMinimum.REFUSE && inSync.size() < options.minInSync()) {

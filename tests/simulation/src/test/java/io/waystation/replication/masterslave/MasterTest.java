@@ -105,6 +105,47 @@ class MasterTest {
     }
 
     @Test
+    void slowSlaveStaysOutUntilItRecovers() {
+        ReplicaFixture master = masterWithoutSlowSlave();
+        master.slow.add(B);
+        master.advanceMs(5_000);
+        assertEquals(List.of(), master.drainEvents(), "minInSync needs b, even under degrade");
+
+        master.slow.clear();
+        master.advanceMs(50);
+        assertEquals(List.of("asks for [a, b, c]"), master.drainEvents());
+    }
+
+    @Test
+    void slowSlaveReturnsWhenTheGroupNeedsIt() {
+        ReplicaFixture master = masterWithoutSlowSlave();
+        master.replica.disconnected(B);
+        assertEquals(List.of("asks for [a, c]"), master.drainEvents());
+    }
+
+    @Test
+    void slowSlaveStaysIfItsZoneIsNeeded() {
+        ReplicaFixture master = activeMaster(new SyncStrategy(), DEGRADE);
+        master.decide(
+                TERM_3,
+                A,
+                Set.of(A, B, C),
+                Map.of("minZones", "2", "zone.a", "east", "zone.b", "east", "zone.c", "west"));
+        master.slow.add(C);
+        master.advanceMs(5_000);
+        assertEquals(List.of(), master.drainEvents());
+    }
+
+    private static ReplicaFixture masterWithoutSlowSlave() {
+        ReplicaFixture master = activeMaster(new SyncStrategy(), DEGRADE);
+        master.slow.add(C);
+        master.advanceMs(50);
+        assertEquals(List.of("asks for [a, b]"), master.drainEvents());
+        master.decide(TERM_3, A, Set.of(A, B));
+        return master;
+    }
+
+    @Test
     void removesLaggingSlaveFromInSyncSet() {
         ReplicaFixture master = activeMaster(new SyncStrategy(), GroupOptions.DEFAULT);
         master.propose(TERM_3);

@@ -61,6 +61,7 @@ final class ReplicaFixture implements Mastership, ReplicaListener {
 
     final List<Message> sent = new ArrayList<>();
     final Set<NodeId> unreachable = new HashSet<>();
+    final Set<NodeId> slow = new HashSet<>();
     final MessageLog log;
     final Replica replica;
     boolean hasRoomInQuarantine = true;
@@ -199,6 +200,11 @@ final class ReplicaFixture implements Mastership, ReplicaListener {
     @Override
     public void alterInSync(GroupDecision expected, Set<NodeId> inSync) {
         events.add("asks for " + inSync);
+    }
+
+    @Override
+    public boolean isSlow(NodeId peer) {
+        return slow.contains(peer);
     }
 
     @Override

@@ -397,6 +397,11 @@ public final class EmbeddedNode {
         disk.stall();
     }
 
+    /** Delays each fsync of the node's logs until {@link #resumeDisk}. */
+    public void slowDisk(Duration perFsync) {
+        disk.slowDown(perFsync);
+    }
+
     public void resumeDisk() {
         disk.resume();
     }

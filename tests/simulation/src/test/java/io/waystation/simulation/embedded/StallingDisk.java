@@ -4,16 +4,22 @@ import io.waystation.spi.log.MessageLog;
 import io.waystation.spi.store.GroupStore;
 import io.waystation.spi.store.GroupStoreProvider;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
  * Simulates a stalled disk by withholding the fsync completions of a node's logs until it is
- * resumed. Thread-safe.
+ * resumed, and a slow disk by blocking in each fsync. Thread-safe.
  */
 final class StallingDisk {
     private final List<Runnable> withheld = new ArrayList<>();
     private boolean isStalled;
+    private volatile Duration delay = Duration.ZERO;
+
+    void slowDown(Duration perFsync) {
+        delay = perFsync;
+    }
 
     synchronized void stall() {
         isStalled = true;
@@ -21,6 +27,7 @@ final class StallingDisk {
 
     synchronized void resume() {
         isStalled = false;
+        delay = Duration.ZERO;
         withheld.forEach(Runnable::run);
         withheld.clear();
     }
@@ -44,6 +51,9 @@ final class StallingDisk {
                     if (type == MessageLog.class
                             && arguments != null
                             && arguments[arguments.length - 1] instanceof Runnable durable) {
+                        if (delay.isPositive()) {
+                            Thread.sleep(delay);
+                        }
                         arguments[arguments.length - 1] = (Runnable) () -> complete(durable);
                     }
                     return switch (ComponentRuntime.forward(method, real, arguments)) {

@@ -1,7 +1,9 @@
 package io.waystation.broker.group.health;
 
 import io.waystation.spi.GroupName;
+import io.waystation.spi.env.NodeClock;
 import io.waystation.spi.health.DiskActivity;
+import io.waystation.spi.health.FsyncProgress;
 import io.waystation.spi.log.LogBounds;
 import io.waystation.spi.log.LogFrame;
 import io.waystation.spi.log.LogMeta;
@@ -15,13 +17,18 @@ import java.util.function.LongSupplier;
 
 /**
  * A {@link MessageLog} decorator that counts the appends and fsyncs in flight. The threading rules
- * of {@link MessageLog} apply, except that {@link #activities} is thread-safe and never blocks.
+ * of {@link MessageLog} apply, except that {@link #activities} and {@link #fsyncs} are thread-safe
+ * and never block.
  */
 public final class WatchedLog implements MessageLog {
     private final MessageLog log;
     private final LongSupplier heldIndex;
     private final Operations appends;
     private final Operations fsyncs;
+    private final NodeClock clock;
+
+    /** The total duration of the completed fsyncs. Guarded by this, to match their count. */
+    private long fsyncsNs;
 
     /**
      * Wraps a log.
@@ -29,7 +36,8 @@ public final class WatchedLog implements MessageLog {
      * @param heldIndex the last committed frame that was held for the mirror site. It counts as
      *     applied, so that the strategy never truncates it
      */
-    public WatchedLog(GroupName group, MessageLog log, LongSupplier heldIndex) {
+    public WatchedLog(GroupName group, MessageLog log, LongSupplier heldIndex, NodeClock clock) {
+        this.clock = clock;
         this.log = log;
         this.heldIndex = heldIndex;
         this.appends = new Operations("a write to the log of group " + group);
@@ -42,6 +50,12 @@ public final class WatchedLog implements MessageLog {
      */
     public List<DiskActivity> activities() {
         return List.of(appends.sample(), fsyncs.sample());
+    }
+
+    /** Returns the number and duration of the fsyncs, from which a slow disk can be detected. */
+    public synchronized FsyncProgress fsyncs() {
+        DiskActivity now = fsyncs.sample();
+        return new FsyncProgress(now.isWaiting(), now.completed(), fsyncsNs);
     }
 
     @Override
@@ -57,10 +71,11 @@ public final class WatchedLog implements MessageLog {
     @Override
     public void force(Runnable durable) {
         fsyncs.started.incrementAndGet();
+        long startNs = clock.monotonicNs();
         try {
             log.force(
                     () -> {
-                        fsyncs.completed.incrementAndGet();
+                        onFsynced(clock.monotonicNs() - startNs);
                         durable.run();
                     });
         } catch (RuntimeException e) {
@@ -69,6 +84,11 @@ public final class WatchedLog implements MessageLog {
             fsyncs.completed.set(fsyncs.started.get());
             throw e;
         }
+    }
+
+    private synchronized void onFsynced(long durationNs) {
+        fsyncsNs += durationNs;
+        fsyncs.completed.incrementAndGet();
     }
 
     @Override

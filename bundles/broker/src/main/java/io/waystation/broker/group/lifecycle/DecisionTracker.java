@@ -6,6 +6,7 @@ import io.waystation.spi.mastership.Era;
 import io.waystation.spi.mastership.GroupDecision;
 import io.waystation.spi.mastership.GroupWish;
 import io.waystation.spi.mastership.LogEnd;
+import io.waystation.spi.mastership.MasterFault;
 import io.waystation.spi.mastership.Mastership;
 import io.waystation.spi.mastership.NextEra;
 import io.waystation.spi.mastership.SelfElectedReplica;
@@ -21,7 +22,8 @@ import java.util.function.UnaryOperator;
 
 /**
  * A {@link Mastership} decorator that records two things from the controller: its latest decision,
- * for status reporting, and the group's desired replication strategy and options. Thread-safe.
+ * for status reporting, and the group's desired replication strategy and options. It also tells the
+ * strategy which peers are slow. Thread-safe.
  */
 final class DecisionTracker implements Mastership {
     private final Mastership controller;
@@ -32,6 +34,7 @@ final class DecisionTracker implements Mastership {
     private volatile boolean usesController;
     private volatile @Nullable SelfElectedReplica selfElected;
     private volatile List<NodeId> desiredMembers = List.of();
+    private volatile Set<NodeId> slowPeers = Set.of();
 
     /**
      * The group's desired configuration, as received from the controller.
@@ -170,6 +173,20 @@ final class DecisionTracker implements Mastership {
     @Override
     public boolean handOver() {
         return controller.handOver();
+    }
+
+    @Override
+    public void resign(List<NodeId> candidates, MasterFault fault) {
+        controller.resign(candidates, fault);
+    }
+
+    void setSlowPeers(Set<NodeId> peers) {
+        slowPeers = peers;
+    }
+
+    @Override
+    public boolean isSlow(NodeId peer) {
+        return slowPeers.contains(peer);
     }
 
     @Override

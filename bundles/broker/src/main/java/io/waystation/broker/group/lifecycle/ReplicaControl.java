@@ -3,6 +3,7 @@ package io.waystation.broker.group.lifecycle;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.env.SerialExecutor;
 import io.waystation.spi.health.DiskActivity;
+import io.waystation.spi.health.WatchedReplica;
 
 import org.jspecify.annotations.Nullable;
 
@@ -85,6 +86,11 @@ public final class ReplicaControl {
      */
     public List<DiskActivity> diskActivities() {
         return lifecycle.log().activities();
+    }
+
+    /** Returns this replica's interface to the policy that replaces a failing master. */
+    public WatchedReplica watch() {
+        return lifecycle.watch();
     }
 
     /** Returns the group's executor while this replica is master. */

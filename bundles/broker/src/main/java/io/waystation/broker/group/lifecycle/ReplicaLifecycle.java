@@ -13,6 +13,8 @@ import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.env.NodeEnvironment;
 import io.waystation.spi.env.SerialExecutor;
+import io.waystation.spi.health.WatchedReplica;
+import io.waystation.spi.mastership.GroupDecision;
 import io.waystation.spi.replication.ReplicaContext;
 import io.waystation.spi.replication.ReplicaPorts;
 import io.waystation.spi.replication.ReplicationStrategy;
@@ -81,6 +83,10 @@ public final class ReplicaLifecycle {
         return log;
     }
 
+    WatchedReplica watch() {
+        return new ReplicaWatch(setup.group(), setup.node(), this);
+    }
+
     @Nullable AttachedReplica attached() {
         return attached;
     }
@@ -103,6 +109,19 @@ public final class ReplicaLifecycle {
 
     boolean isMaster() {
         return role == Role.MASTER;
+    }
+
+    /**
+     * Returns whether the controller has appointed a successor, but this master has not stepped
+     * down yet. That takes seconds if its executor waits for a slow disk.
+     */
+    boolean isSuperseded() {
+        AttachedReplica current = attached;
+        GroupDecision latest = current == null ? null : current.decisions().latest();
+        return isMaster()
+                && latest != null
+                && latest.master() != null
+                && !latest.isMaster(setup.node());
     }
 
     /** Returns whether this node is master and no strategy change is in progress. */

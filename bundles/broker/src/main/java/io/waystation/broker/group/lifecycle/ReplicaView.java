@@ -47,7 +47,8 @@ public final class ReplicaView {
      */
     public boolean isHandingOver() {
         AttachedReplica attached = lifecycle.attached();
-        return attached != null && attached.decisions().isHandingOver();
+        return attached != null
+                && (attached.decisions().isHandingOver() || lifecycle.isSuperseded());
     }
 
     /**
