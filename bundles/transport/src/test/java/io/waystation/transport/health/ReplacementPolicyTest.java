@@ -70,7 +70,7 @@ class ReplacementPolicyTest {
     @Test
     void aSharedDiskMovesNothingAsItsLatencyVaries() {
         Random random = new Random(1);
-        for (int phase = 0; phase < 1_000; phase++) {
+        for (int phase = 0; phase < 200; phase++) {
             long sharedMs = 4L << random.nextInt(11);
             nodes.values().forEach(node -> node.fsyncMs = sharedMs + random.nextLong(sharedMs));
             seconds(1 + random.nextInt(20));

@@ -11,11 +11,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 
 import io.waystation.simulation.accident.MessageLedger.Acknowledgement;
+import io.waystation.simulation.cluster.RawClient;
 import io.waystation.simulation.embedded.DiskImage;
 import io.waystation.simulation.embedded.NodeApi;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -25,6 +27,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -65,18 +68,71 @@ final class DiskAccidentsTest {
         long stalledNs = System.nanoTime();
         cluster.node(stalled).stallDisk();
 
-        await("a send to another master", () -> firstSendElsewhere(stalled, stalledNs).isPresent());
-        Duration outage =
-                Duration.ofNanos(
-                        firstSendElsewhere(stalled, stalledNs).orElseThrow().receivedNs()
-                                - stalledNs);
-        System.out.println(strategy + ": sends resumed after " + outage);
-        assertTrue(outage.compareTo(TAKEOVER_MAX) <= 0, "sends resumed after " + outage);
+        assertReplacedInTime(stalled, stalledNs);
         await("the alarm", () -> check(other).toString().contains("DISK_STALLED"));
         assertFalse(check(other).path("passed").asBoolean());
 
         cluster.heal();
         await("a passing check", () -> check(other).path("passed").asBoolean());
+        assertNothingIsLost();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"sync", "async", "raft"})
+    void slowMasterHandsOverItsWholeLog(String strategy) throws Exception {
+        install(strategy);
+        String slow = awaitSend().node();
+
+        long slowedNs = System.nanoTime();
+        cluster.node(slow).slowDisk(Duration.ofSeconds(4));
+
+        assertReplacedInTime(slow, slowedNs);
+        String successor = awaitSend().node();
+        BitSet missing = ledger.required();
+        try (RawClient client = cluster.connect(successor, (int) Deadline.LIMIT.toMillis())) {
+            await(
+                    "every acknowledged message on the successor",
+                    () -> {
+                        client.read(Producers.TOPIC, 0)
+                                .values()
+                                .forEach(body -> missing.andNot(MessageLedger.messagesIn(body)));
+                        return missing.isEmpty();
+                    });
+        }
+        NodeApi api = cluster.node(successor).api();
+        Deadline.eventually(
+                () ->
+                        assertTrue(
+                                api.get("/broker-groups/" + GROUP + "/history")
+                                        .findValuesAsText("reason")
+                                        .contains("SLOW_DISK")));
+    }
+
+    @Test
+    void slowSlaveLeavesTheInSyncSetUntilItRecovers() throws Exception {
+        install("sync");
+        String master = awaitSend().node();
+        String slow = master.equals("n1") ? "n2" : "n1";
+        Duration fsync = Duration.ofMillis(700);
+
+        cluster.node(slow).slowDisk(fsync);
+
+        await("the alarm", () -> check(master).toString().contains("DISK_SLOW"));
+        Deadline.eventually(() -> assertEquals(2, inSyncCount(master)));
+        await(
+                "a send that does not wait for the slave",
+                () -> {
+                    Acknowledgement send = awaitSend();
+                    return send.receivedNs() - send.sentNs() < fsync.toNanos() / 2;
+                });
+        producers.setPaused(true);
+        assertFalse(
+                Deadline.after(Duration.ofSeconds(5)).await(() -> inSyncCount(master) == 3),
+                "the slave rejoined because it caught up");
+
+        producers.setPaused(false);
+        cluster.heal();
+        Deadline.eventually(() -> assertEquals(3, inSyncCount(master)));
         assertNothingIsLost();
     }
 
@@ -164,6 +220,19 @@ final class DiskAccidentsTest {
 
     private Optional<Acknowledgement> firstSendElsewhere(String node, long sinceNs) {
         return ledger.since(sinceNs).stream().filter(each -> !each.node().equals(node)).findFirst();
+    }
+
+    private void assertReplacedInTime(String master, long faultNs) throws Exception {
+        await("a send to another master", () -> firstSendElsewhere(master, faultNs).isPresent());
+        Duration outage =
+                Duration.ofNanos(
+                        firstSendElsewhere(master, faultNs).orElseThrow().receivedNs() - faultNs);
+        System.out.println(cluster.layout.strategy() + ": sends resumed after " + outage);
+        assertTrue(outage.compareTo(TAKEOVER_MAX) <= 0, "sends resumed after " + outage);
+    }
+
+    private int inSyncCount(String node) {
+        return cluster.node(node).api().get("/broker-groups").path(0).path("inSync").size();
     }
 
     private void assertNothingIsLost() throws Exception {
