@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -43,6 +44,29 @@ record GroupRoute(GroupName group, Term term, NavigableMap<NodeId, BrokerRoute> 
         return new GroupRoute(group, newest, next);
     }
 
+    /**
+     * Returns this group with a slave in the place of its missing master, whose zone it takes. It
+     * prefers another node, because the former master may be stopping.
+     */
+    GroupRoute withStandInFor(BrokerRoute former) {
+        return reachable().stream()
+                .max(
+                        Comparator.comparing(BrokerRoute::term)
+                                .thenComparing(slave -> !slave.node().equals(former.node())))
+                .map(
+                        slave ->
+                                with(
+                                        new BrokerRoute(
+                                                slave.cluster(),
+                                                group,
+                                                slave.node(),
+                                                former.zone(),
+                                                MASTER_ID,
+                                                slave.address(),
+                                                term)))
+                .orElse(this);
+    }
+
     GroupRoute withTerm(Term newest) {
         return new GroupRoute(group, newest, replicas);
     }
@@ -72,7 +96,11 @@ record GroupRoute(GroupName group, Term term, NavigableMap<NodeId, BrokerRoute> 
     }
 
     boolean hasMaster() {
-        return reachable().stream().anyMatch(route -> route.brokerId() == MASTER_ID);
+        return master().isPresent();
+    }
+
+    Optional<BrokerRoute> master() {
+        return reachable().stream().filter(route -> route.brokerId() == MASTER_ID).findFirst();
     }
 
     /** Returns whether the group has a replica that clients can use. */
@@ -98,11 +126,7 @@ record GroupRoute(GroupName group, Term term, NavigableMap<NodeId, BrokerRoute> 
      * master. Call it only if {@link #isLive} is true.
      */
     String zone() {
-        return replicas.values().stream()
-                .filter(route -> route.brokerId() == MASTER_ID && !isDeposed(route))
-                .findFirst()
-                .orElseGet(this::representative)
-                .zone();
+        return master().orElseGet(this::representative).zone();
     }
 
     /**

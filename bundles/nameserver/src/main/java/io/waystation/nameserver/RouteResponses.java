@@ -12,6 +12,7 @@ import io.waystation.wire.body.ClusterInfo;
 import io.waystation.wire.body.NameList;
 import io.waystation.wire.body.QueueData;
 import io.waystation.wire.body.TopicRouteData;
+import io.waystation.wire.jms.JmsProtocol;
 import io.waystation.wire.message.Names;
 
 import org.jspecify.annotations.Nullable;
@@ -52,7 +53,10 @@ final class RouteResponses {
      * @throws WireException ({@code TOPIC_NOT_EXIST}) if no reachable broker has the topic
      */
     byte[] route(String topic, String zone) {
-        NavigableMap<GroupName, GroupRoute> groups = table.groups();
+        return route(topic, zone, table.groups());
+    }
+
+    private byte[] route(String topic, String zone, NavigableMap<GroupName, GroupRoute> groups) {
         List<BrokerData> brokers = new ArrayList<>();
         List<QueueData> queues = new ArrayList<>();
         Map<GroupName, TopicRoute> known = queuesOf(topic, groups);
@@ -80,16 +84,22 @@ final class RouteResponses {
     }
 
     /**
-     * Returns a route like {@link #route}, but also accepts the name of a cluster or broker group.
-     * The route for such a name lists its brokers and has no readable queues. RocketMQ clients use
-     * it in {@code createTopic} to find the brokers.
+     * Returns a route like {@link #route}, but fills {@link Vacancies}, and also accepts the name
+     * of a cluster or broker group. The route for such a name lists its brokers and has no readable
+     * queues. RocketMQ clients use it in {@code createTopic} to find the brokers.
      */
     byte[] routeOfTopicOrBrokers(String name, String zone) {
         if (name.equals(Names.AUTO_CREATE_TOPIC)) {
             checkTemplateIsWritable();
         }
         if (!table.allQueues(name).isEmpty()) {
-            return route(name, zone);
+            // JMS requests are not forwarded.
+            return route(
+                    name,
+                    zone,
+                    name.equals(JmsProtocol.HOME_TOPIC)
+                            ? table.groups()
+                            : table.groupsWithStandIns());
         }
         List<GroupRoute> named =
                 liveGroups().stream()

@@ -20,6 +20,7 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -42,12 +43,21 @@ final class RouteTable implements RouteRegistry {
     private volatile NavigableMap<GroupName, GroupRoute> groups = groupMap();
     private final RouteWatchers watchers = new RouteWatchers();
     private final WritePermissions writePermissions = new WritePermissions();
+    private final Vacancies vacancies;
     private volatile boolean isIsolated;
     private volatile Set<String> localFirst = Set.of();
     private volatile Predicate<GroupName> withheld = _ -> false;
 
     /** The cached result of {@link #automaticTopics}, or null if it must be recomputed. */
     private volatile @Nullable Map<String, TopicRoute> automatic;
+
+    RouteTable() {
+        this(System::nanoTime);
+    }
+
+    RouteTable(LongSupplier clockNs) {
+        vacancies = new Vacancies(clockNs);
+    }
 
     @Override
     public synchronized void publish(BrokerRoute route) {
@@ -158,6 +168,13 @@ final class RouteTable implements RouteRegistry {
         return groups;
     }
 
+    /** Returns the groups as RocketMQ's clients are to see them; see {@link Vacancies}. */
+    NavigableMap<GroupName, GroupRoute> groupsWithStandIns() {
+        NavigableMap<GroupName, GroupRoute> filled = new TreeMap<>(groups);
+        filled.replaceAll((_, group) -> vacancies.fill(group));
+        return filled;
+    }
+
     /**
      * Returns the topic's queues by group, including groups that are no longer live. The map is
      * empty if no group has the topic, and must not be modified.
@@ -231,6 +248,7 @@ final class RouteTable implements RouteRegistry {
     }
 
     private void put(GroupRoute group) {
+        vacancies.observe(group(group.group()), group);
         if (group.isLive() != group(group.group()).isLive()) {
             automatic = null;
         }

@@ -29,7 +29,8 @@ import java.util.Objects;
 import java.util.Random;
 
 class RouteTableTest {
-    private final RouteTable table = new RouteTable();
+    private long nowNs;
+    private final RouteTable table = new RouteTable(() -> nowNs);
     private final KvConfig config = new KvConfig();
     private final RouteResponses responses = new RouteResponses(table, config);
 
@@ -47,6 +48,24 @@ class RouteTableTest {
         assertEquals(Map.of(0L, "127.0.0.1:10921"), addresses(A));
         table.publish(replica(A, NODE_1, 1, 6));
         assertEquals(Map.of(0L, "127.0.0.1:10921", 1L, "127.0.0.1:10911"), addresses(A));
+    }
+
+    @Test
+    void aSlaveStandsInForRocketMqClientsWhileTheMasterChanges() {
+        table.publish(replica(A, NODE_1, 0, 5));
+        table.publish(replica(A, NODE_2, 2, 5));
+        table.publishTopics(A, term(5), List.of(topic("T", 8)));
+        String standIn = "\"0\":\"127.0.0.1:10921\"";
+
+        table.publish(replica(A, NODE_1, 1, 5));
+        assertTrue(text(responses.routeOfTopicOrBrokers("T", "z1")).contains(standIn));
+        table.withdraw(A, NODE_1, term(6));
+        assertTrue(text(responses.routeOfTopicOrBrokers("T", "z1")).contains(standIn));
+        assertFalse(text(responses.route("T", "z1")).contains(standIn));
+        assertFalse(text(responses.clusters()).contains(standIn));
+
+        nowNs += Vacancies.STAND_IN_NS;
+        assertArrayEquals(responses.route("T", "z1"), responses.routeOfTopicOrBrokers("T", "z1"));
     }
 
     @Test

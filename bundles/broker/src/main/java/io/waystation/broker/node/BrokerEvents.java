@@ -127,6 +127,7 @@ final class BrokerEvents {
                 broker.services.elected();
                 home.reportServing(term);
             }
+            broker.services.forwarder().elected();
             broker.jms.start();
             broker.jmsHome.start(term);
             broker.routes.master(term);
@@ -159,6 +160,7 @@ final class BrokerEvents {
             Parts broker = parts();
             LOG.info("No longer master of group {}", group);
             broker.routes.notMaster();
+            broker.services.forwarder().deposed();
             broker.services.sessions().resets().clear();
             broker.services.sessions().redelivery().clear();
             broker.jmsHome.stop();

@@ -68,6 +68,7 @@ final class BrokerRequests implements RequestHandler {
             BrokerContext context,
             Sessions sessions,
             SendProcessor sends,
+            ReplyProcessor replies,
             PullProcessor pulls,
             PopProcessor pops,
             TransactionProcessor transactions,
@@ -92,7 +93,7 @@ final class BrokerRequests implements RequestHandler {
         this.offsetResets =
                 new OffsetResetProcessor(context, engine.resets(), engine.offsets(), sessions);
         this.members = new MemberProcessor(context, sessions);
-        this.replies = new ReplyProcessor(context, sessions);
+        this.replies = replies;
         this.runtime = new RuntimeProcessor(context, engine.alarms(), engine.retention());
         this.retention = new RetentionProcessor(engine.retention());
         this.deadLetters = new DeadLetterProcessor(context, engine.sends(), sessions);

@@ -12,8 +12,10 @@ import io.waystation.broker.remoting.admin.ReplicationProcessor;
 import io.waystation.broker.remoting.consume.PopProcessor;
 import io.waystation.broker.remoting.consume.PopRedelivery;
 import io.waystation.broker.remoting.consume.PullProcessor;
+import io.waystation.broker.remoting.forward.MasterConnector;
+import io.waystation.broker.remoting.forward.RequestForwarder;
 import io.waystation.broker.remoting.jms.JmsProcessor;
-import io.waystation.broker.remoting.produce.SendForwarder;
+import io.waystation.broker.remoting.produce.ReplyProcessor;
 import io.waystation.broker.remoting.produce.SendProcessor;
 import io.waystation.broker.remoting.produce.TransactionProcessor;
 import io.waystation.broker.remoting.resend.SendDeduplicator;
@@ -41,7 +43,7 @@ final class ClientServices implements AutoCloseable {
     private final BrokerContext context;
     private final Sessions sessions;
     private final SendDeduplicator deduplicator;
-    private final SendForwarder forwarder;
+    private final RequestForwarder forwarder;
     private final Traffic traffic;
     private final SeenClients clients;
     private final OnDemandTimer expiry;
@@ -101,20 +103,17 @@ final class ClientServices implements AutoCloseable {
         transactions = new TransactionProcessor(context, engine.pending(), sessions);
         deduplicator = new SendDeduplicator(engine.view(), engine.master(), storeHost, clock);
         forwarder =
-                new SendForwarder(
-                        options,
-                        node.routes(),
-                        node.access(),
-                        engine.replica(),
+                new RequestForwarder(
+                        context,
                         engine.site(),
-                        clock,
-                        timers,
-                        node.newClient());
+                        new MasterConnector(node::newClient, node.relayKey()),
+                        node.access());
     }
 
     /**
      * Creates the request handler for the group's port. Each request passes through the audit
-     * filter, access control, the {@link DrainFilter} and the {@link SiteFilter}, in that order.
+     * filter, access control, the {@link DrainFilter}, the forwarder and the {@link SiteFilter}, in
+     * that order.
      */
     RequestHandler handler(JmsProcessor jms) {
         BrokerRequests requests =
@@ -129,12 +128,14 @@ final class ClientServices implements AutoCloseable {
                                 sessions,
                                 deduplicator,
                                 forwarder),
+                        new ReplyProcessor(context, sessions, forwarder),
                         pulls,
                         pops,
                         transactions,
                         new ReplicationProcessor(context, engine.master(), context.timers()),
                         jms);
         RequestHandler handler = new SiteFilter(engine.site().fence(), requests);
+        handler = forwarder.before(handler);
         handler = new DrainFilter(context, engine.jms().log(), handler);
         handler = new AccessGate(node.access(), clients, handler);
         return new AuditFilter(context.group(), node.access(), handler);
@@ -150,6 +151,10 @@ final class ClientServices implements AutoCloseable {
 
     Traffic traffic() {
         return traffic;
+    }
+
+    RequestForwarder forwarder() {
+        return forwarder;
     }
 
     PullProcessor pulls() {
@@ -191,6 +196,9 @@ final class ClientServices implements AutoCloseable {
      */
     private boolean expireRequests() {
         sessions.refreshZones();
+        if (forwarder.forwardsReads()) {
+            pulls.release(RequestForwarder::hasStaleRoute);
+        }
         pulls.expire();
         pops.expire();
         return pulls.isHolding() || pops.isHolding() || sessions.hasConsumers();

@@ -17,7 +17,7 @@ import io.waystation.spi.transport.NodeTransport;
 import io.waystation.wire.net.RelayKey;
 import io.waystation.wire.net.RemotingClient;
 import io.waystation.wire.net.RemotingOptions;
-import io.waystation.wire.net.RequestRouter;
+import io.waystation.wire.net.RequestHandler;
 import io.waystation.wire.net.TlsOptions;
 
 import org.jspecify.annotations.Nullable;
@@ -92,14 +92,13 @@ public record NodeServices(
     }
 
     /** Creates a client for the broker ports of other nodes. */
-    RemotingClient newClient() {
+    RemotingClient newClient(RequestHandler handler) {
         NodeTls tls = transport.tls();
         TlsOptions own =
                 TlsOptions.dynamic(
                         tls::isEnabled,
                         tls::isEnforced,
                         () -> access.certificates().clientContext(tls));
-        return new RemotingClient(
-                threads.io(), new RequestRouter(), new RemotingOptions().tls(own));
+        return new RemotingClient(threads.io(), handler, new RemotingOptions().tls(own));
     }
 }

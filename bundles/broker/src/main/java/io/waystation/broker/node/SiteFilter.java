@@ -25,14 +25,16 @@ public record SiteFilter(SiteFence fence, BrokerRequests next) implements Reques
     }
 
     /**
-     * Returns whether a mirror site also serves the request. Sends are forwarded to the primary,
-     * and the other listed requests concern only this replica or its clients.
+     * Returns whether a mirror site also serves the request. Sends and replies are forwarded to the
+     * primary, and the other listed requests concern only this replica or its clients.
      */
     private static boolean isServedEverywhere(int code) {
         return switch (code) {
             case RequestCode.SEND_MESSAGE,
                     RequestCode.SEND_MESSAGE_V2,
                     RequestCode.SEND_BATCH_MESSAGE,
+                    RequestCode.SEND_REPLY_MESSAGE,
+                    RequestCode.SEND_REPLY_MESSAGE_V2,
                     RequestCode.HEART_BEAT,
                     RequestCode.UNREGISTER_CLIENT,
                     RequestCode.GET_BROKER_CONFIG,

@@ -12,7 +12,32 @@ import io.waystation.wire.net.RemotingChannel;
  * response.
  */
 public final class Refusals {
+    /** The start of the remark with which a rate limit refuses a send. */
+    public static final String RATE_LIMITED = "rate limit exceeded";
+
+    /** A connection's attribute that can have refused requests served elsewhere. Thread-safe. */
+    public interface Fallback {
+        /** Returns whether it will respond to the request. A send's body must still be retained. */
+        boolean takeOver(RemotingChannel channel, RemotingCommand request, Refusal refusal);
+    }
+
     private Refusals() {}
+
+    /**
+     * Offers a refused request to the connection's {@link Fallback}; returns whether that responds.
+     */
+    public static boolean isTakenOver(
+            RemotingChannel channel, RemotingCommand request, Refusal refusal) {
+        Fallback fallback = channel.attribute(Fallback.class);
+        return fallback != null && fallback.takeOver(channel, request, refusal);
+    }
+
+    /** Responds with a refusal, unless the request {@linkplain #isTakenOver is taken over}. */
+    public static void respond(RemotingChannel channel, RemotingCommand request, Refusal refusal) {
+        if (!isTakenOver(channel, request, refusal)) {
+            channel.respond(response(request, refusal));
+        }
+    }
 
     /**
      * Returns the response code for a refusal reason. The code determines whether a client retries.
@@ -56,7 +81,7 @@ public final class Refusals {
 
             @Override
             public void refused(Refusal refusal) {
-                channel.respond(response(request, refusal));
+                respond(channel, request, refusal);
             }
         };
     }

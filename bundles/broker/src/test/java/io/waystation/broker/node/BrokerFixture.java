@@ -159,7 +159,7 @@ public final class BrokerFixture implements AutoCloseable, AfterEachCallback {
 
         @Override
         public synchronized void withdraw(GroupName group, NodeId node, Term term) {
-            brokers.clear();
+            brokers.remove(node);
         }
 
         @Override

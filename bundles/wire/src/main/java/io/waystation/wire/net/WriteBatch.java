@@ -71,7 +71,8 @@ final class WriteBatch {
         } else {
             FrameCodec.encodeHead(command, out);
             writeBatch();
-            write(command.body());
+            // Writing moves the reader index, and a retained command may be sent again.
+            write(command.body().duplicate());
         }
     }
 

@@ -122,22 +122,31 @@ public final class RawClient implements AutoCloseable {
             throws Exception {
         RemotingCommand response =
                 call(
-                        RemotingCommand.request(RequestCode.SEND_MESSAGE_V2)
-                                .withRemark(SendRequestHeader.FOR_MASTER)
-                                .add("a", "producers")
-                                .add("b", topic)
-                                .add("c", "TBW102")
-                                .add("d", 1)
-                                .add("e", queue)
-                                .add("f", 0)
-                                .add("g", 1_700_000_000_000L)
-                                .add("h", 0)
-                                .add("i", properties)
-                                .add("j", 0)
-                                .add("m", isBatch)
-                                .withBody(body));
+                        sendRequest(topic, queue, body, properties, isBatch)
+                                .withRemark(SendRequestHeader.FOR_MASTER));
         response.release();
         return response;
+    }
+
+    void sendOneWay(RemotingCommand request) {
+        channel.sendOneWay(request);
+    }
+
+    static RemotingCommand sendRequest(
+            String topic, int queue, byte[] body, String properties, boolean isBatch) {
+        return RemotingCommand.request(RequestCode.SEND_MESSAGE_V2)
+                .add("a", "producers")
+                .add("b", topic)
+                .add("c", "TBW102")
+                .add("d", 1)
+                .add("e", queue)
+                .add("f", 0)
+                .add("g", 1_700_000_000_000L)
+                .add("h", 0)
+                .add("i", properties)
+                .add("j", 0)
+                .add("m", isBatch)
+                .withBody(body);
     }
 
     /** Returns the number of members that this broker knows in a consumer group. */

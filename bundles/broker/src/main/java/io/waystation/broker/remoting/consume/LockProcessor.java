@@ -122,7 +122,7 @@ public final class LockProcessor {
 
         @Override
         public void refused(Refusal refusal) {
-            channel.respond(Refusals.response(request, refusal));
+            Refusals.respond(channel, request, refusal);
         }
     }
 
@@ -146,7 +146,7 @@ public final class LockProcessor {
 
         @Override
         public void refused(Refusal refusal) {
-            channel.respond(Refusals.response(request, refusal));
+            Refusals.respond(channel, request, refusal);
         }
     }
 }

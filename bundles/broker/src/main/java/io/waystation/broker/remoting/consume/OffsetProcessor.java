@@ -1,5 +1,6 @@
 package io.waystation.broker.remoting.consume;
 
+import io.waystation.broker.group.command.Refusal;
 import io.waystation.broker.group.format.Names;
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.lifecycle.GroupStatus;
@@ -135,10 +136,11 @@ public final class OffsetProcessor {
             // Reject the offset update instead of queueing it. A queued update could run after this
             // replica is elected master, and would bypass the redelivery check below. If that
             // election lost messages, the offset could then skip messages that must be redelivered.
-            channel.respond(
-                    request.response(
-                            ResponseCode.SERVICE_NOT_AVAILABLE,
-                            "this broker is not the group's master"));
+            Refusals.respond(
+                    channel,
+                    request,
+                    new Refusal(
+                            Refusal.Reason.NOT_MASTER, "this broker is not the group's master"));
             return;
         }
         if (!sessions.redelivery()

@@ -238,7 +238,7 @@ final class PendingPop extends PopCommand {
         permits.settle(0);
         body.release();
         releaseMemory();
-        origin.channel.respond(Refusals.response(origin.request, refusal));
+        Refusals.respond(origin.channel, origin.request, refusal);
     }
 
     private RemotingCommand response(int code, long timeMs, long rest) {

@@ -292,7 +292,7 @@ public final class PopProcessor {
 
                     @Override
                     public void refused(Refusal refusal) {
-                        channel.respond(Refusals.response(request, refusal));
+                        Refusals.respond(channel, request, refusal);
                     }
                 };
         if (request.has(WaystationRequestCode.KEEP_RECEIPT_FIELD)) {

@@ -26,6 +26,7 @@ import org.slf4j.LoggerFactory;
 
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /**
  * Handles pull requests. It responds immediately from memory, from a reader thread if the disk is
@@ -178,6 +179,11 @@ public final class PullProcessor {
         if (!sessions.resets().isEmpty()) {
             wake(held.take(each -> awaitsRedirect(each.pull())));
         }
+    }
+
+    /** Completes the held pulls of some clients without messages, so that they pull again. */
+    public void release(Predicate<RemotingChannel> clients) {
+        held.take(each -> clients.test(each.pull().channel())).forEach(this::timeOut);
     }
 
     /** Returns whether any pull is held. */

@@ -66,6 +66,9 @@ final class PullValidator {
                     expression == null ? SubscriptionData.ALL : expression);
         }
         ConsumerSession session = sessions.consumers(header.consumerGroup());
+        if (session == null && mayPrecedeHeartbeat(header)) {
+            return tagsHash -> true;
+        }
         if (session == null) {
             throw new WireException(
                     ResponseCode.SUBSCRIPTION_NOT_EXIST,
@@ -105,6 +108,21 @@ final class PullValidator {
         MessageFilter filter = subscription.filter();
         // A null filter means that the expression is invalid. Parse it again to throw the error.
         return filter == null ? MessageFilter.of(subscription.data()) : filter;
+    }
+
+    /**
+     * Returns whether a pull can be served unfiltered although this replica has had no heartbeat of
+     * its group, as after a restart. Clients filter by tag themselves. Zones and redelivery depend
+     * on the group's members.
+     */
+    private boolean mayPrecedeHeartbeat(PullRequestHeader header) {
+        ConsumerGroupSettings group = context.view().group(header.consumerGroup());
+        long queue = context.topic(header.topic()).queue(header.queueId());
+        return group != null
+                && (group.mayBroadcast() || header.commitsOffset())
+                && !header.expressionType().equals(SubscriptionData.SQL92)
+                && !context.routes().localFirstTopics().contains(header.topic())
+                && !sessions.redelivery().skipsMessages(group.name(), queue, header.queueOffset());
     }
 
     private void refuseForbiddenBroadcast(PullRequestHeader header, ConsumerSession session) {

@@ -159,6 +159,9 @@ public final class SendBackProcessor {
 
         @Override
         public void refused(Refusal refusal) {
+            if (Refusals.isTakenOver(channel, request, refusal)) {
+                return;
+            }
             ClientCompatibility.fail(
                     channel, request, Refusals.code(refusal.reason()), refusal.text());
         }

@@ -3,6 +3,7 @@ package io.waystation.broker.remoting.produce;
 import io.waystation.broker.rate.RateLimiter;
 import io.waystation.broker.rate.RateLimits;
 import io.waystation.broker.rate.SendDebts;
+import io.waystation.broker.remoting.forward.RequestForwarder;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.header.SendRequestHeader;
 import io.waystation.wire.message.BatchBody;
@@ -38,9 +39,8 @@ final class OneWayPacer {
             RemotingCommand request,
             SendRequestHeader header) {
         RateLimiter limiter = limits.ofSend(channel, request, header.topic());
-        // A former master forwards the sends of many clients over one connection, which must not
-        // pause. It slows those clients down itself.
-        if (limiter == null || SendRequestHeader.FOR_MASTER.equals(request.remark())) {
+        // A former master slows its clients down itself, and would have to buffer during a pause.
+        if (limiter == null || RequestForwarder.isForwarded(request)) {
             return;
         }
         OneWayPacer pacer = channel.attribute(OneWayPacer.class);

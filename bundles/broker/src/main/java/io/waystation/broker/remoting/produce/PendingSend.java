@@ -81,8 +81,10 @@ final class PendingSend extends SendCommand {
 
     @Override
     public void refused(Refusal refusal) {
+        if (!Refusals.isTakenOver(origin.channel, origin.request, refusal)) {
+            respondRefused(refusal);
+        }
         release();
-        respondRefused(refusal);
     }
 
     /**

@@ -48,7 +48,7 @@ public final class RecallProcessor {
 
         @Override
         public void refused(Refusal refusal) {
-            channel.respond(Refusals.response(request, refusal));
+            Refusals.respond(channel, request, refusal);
         }
     }
 }

@@ -2,10 +2,12 @@ package io.waystation.broker.remoting.produce;
 
 import io.waystation.broker.group.format.Names;
 import io.waystation.broker.remoting.BrokerContext;
+import io.waystation.broker.remoting.forward.RequestForwarder;
 import io.waystation.broker.remoting.session.Sessions;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
 import io.waystation.wire.ResponseCode;
+import io.waystation.wire.WireException;
 import io.waystation.wire.header.SendRequestHeader;
 import io.waystation.wire.header.SendResponseHeader;
 import io.waystation.wire.message.HostAddress;
@@ -14,33 +16,82 @@ import io.waystation.wire.message.PropertiesWriter;
 import io.waystation.wire.message.PropertyName;
 import io.waystation.wire.net.RemotingChannel;
 
+import java.util.concurrent.TimeUnit;
+
 /**
- * Implements request-reply messaging by forwarding a reply to the requester, if it is connected to
- * this broker. Replies are not stored, because the requester waits only a few seconds before it
- * retries or times out. Runs on I/O threads.
+ * Implements request-reply messaging by pushing a reply to the requester, or forwarding it to the
+ * master if the requester is not connected to this replica. Replies are not stored, because the
+ * requester waits only a few seconds before it retries or times out. Thread-safe.
  */
 public final class ReplyProcessor {
     private static final long TIMEOUT_MS = 3_000;
 
+    /** How often a new master looks for a requester that the former master has yet to register. */
+    private static final int LOOKUPS_MAX = 40;
+
+    private static final long LOOKUP_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(20);
+
     private final BrokerContext context;
     private final Sessions sessions;
+    private final RequestForwarder forwarder;
 
-    public ReplyProcessor(BrokerContext context, Sessions sessions) {
+    public ReplyProcessor(BrokerContext context, Sessions sessions, RequestForwarder forwarder) {
         this.context = context;
         this.sessions = sessions;
+        this.forwarder = forwarder;
     }
 
     public void reply(RemotingChannel channel, RemotingCommand request) {
-        SendRequestHeader header = SendRequestHeader.decode(request);
+        reply(channel, request, SendRequestHeader.decode(request), LOOKUPS_MAX);
+    }
+
+    private void reply(
+            RemotingChannel channel,
+            RemotingCommand request,
+            SendRequestHeader header,
+            int lookups) {
         String client = MessageProperties.get(header.properties(), PropertyName.REPLY_TO_CLIENT);
         RemotingChannel requester = client == null ? null : sessions.requester(client);
-        if (requester == null || !requester.isOpen()) {
+        if (client != null && requester != null && requester.isOpen()) {
+            push(channel, request, header, client, requester);
+        } else if (lookups > 0 && forwarder.expectsClients()) {
+            replyLater(channel, request, header, lookups - 1);
+        } else if (!forwarder.forward(channel, request)) {
             refuse(
                     channel,
                     request,
                     "client " + Names.printable(String.valueOf(client)) + " is not connected");
-            return;
         }
+    }
+
+    private void replyLater(
+            RemotingChannel channel,
+            RemotingCommand request,
+            SendRequestHeader header,
+            int lookups) {
+        int bytes = request.retain().bodyLength() + header.properties().remaining();
+        channel.flow().addRequestBytes(bytes);
+        context.timers()
+                .schedule(
+                        LOOKUP_INTERVAL_NS,
+                        () -> {
+                            try {
+                                reply(channel, request, header, lookups);
+                            } catch (WireException e) {
+                                refuse(channel, request, String.valueOf(e.getMessage()));
+                            } finally {
+                                channel.flow().addRequestBytes(-bytes);
+                                request.release();
+                            }
+                        });
+    }
+
+    private void push(
+            RemotingChannel channel,
+            RemotingCommand request,
+            SendRequestHeader header,
+            String client,
+            RemotingChannel requester) {
         var unused =
                 requester
                         .call(pushed(channel, request, header), TIMEOUT_MS)

@@ -5,6 +5,7 @@ import io.waystation.broker.limits.ClientCompatibility;
 import io.waystation.broker.rate.RateLimiter;
 import io.waystation.broker.rate.RateLimiter.Effect;
 import io.waystation.broker.rate.RateLimits;
+import io.waystation.broker.remoting.Refusals;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.ResponseCode;
 import io.waystation.wire.header.SendResponseHeader;
@@ -28,9 +29,6 @@ final class SendPacer {
 
     /** Keeps waiting sends from exhausting the memory budget, which would pause other clients. */
     private static final long BYTES_MAX = 8 << 20;
-
-    /** The start of the remark of a refused send. */
-    static final String REFUSAL = "rate limit exceeded";
 
     private final RateLimits limits;
     private final AtomicLong bytes = new AtomicLong();
@@ -119,7 +117,7 @@ final class SendPacer {
         return SendResponseHeader.writeRefused(
                 request.response(
                         code,
-                        REFUSAL
+                        Refusals.RATE_LIMITED
                                 + " for topic "
                                 + topic
                                 + "; send more slowly, or raise the quota"));

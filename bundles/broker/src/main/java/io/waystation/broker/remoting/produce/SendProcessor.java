@@ -14,6 +14,7 @@ import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.DeliveryTime;
 import io.waystation.broker.remoting.PropertyScan;
 import io.waystation.broker.remoting.TraceKeys;
+import io.waystation.broker.remoting.forward.RequestForwarder;
 import io.waystation.broker.remoting.resend.SendDeduplicator;
 import io.waystation.broker.remoting.session.ClientSession;
 import io.waystation.broker.remoting.session.ConsumerSession;
@@ -56,7 +57,7 @@ public final class SendProcessor {
     private final SendQueue sendQueue;
     private final Sessions sessions;
     private final SendDeduplicator deduplicator;
-    private final SendForwarder forwarder;
+    private final RequestForwarder forwarder;
     private final SendPacer pacer;
 
     public SendProcessor(
@@ -65,7 +66,7 @@ public final class SendProcessor {
             SendQueue sendQueue,
             Sessions sessions,
             SendDeduplicator deduplicator,
-            SendForwarder forwarder) {
+            RequestForwarder forwarder) {
         this.context = context;
         this.site = site;
         this.sendQueue = sendQueue;
@@ -81,12 +82,10 @@ public final class SendProcessor {
             if (request.isOneWay()) {
                 OneWayPacer.pace(context.rateLimits(), channel, request, header);
             }
-            if (!forwarder.isServedHere()
-                    && !needsDirectConnection(channel, header)
-                    && forwarder.forward(channel, request)) {
+            PendingSend pending = accept(channel, request, header);
+            if (forwarder.forward(channel, request)) {
                 return;
             }
-            PendingSend pending = accept(channel, request, header);
             // Skip deduplication at a disaster-recovery site that has been fenced, because its log
             // holds messages that the site failover has discarded.
             if (site.fence().readRefusal() == null
@@ -102,13 +101,12 @@ public final class SendProcessor {
             if (limiter == null) {
                 sendQueue.send(pending);
             } else {
-                boolean mayForward = !needsDirectConnection(channel, header);
                 pacer.pace(
                         limiter,
                         channel,
                         request,
                         pending,
-                        () -> submit(channel, request, pending, mayForward));
+                        () -> submit(channel, request, pending));
             }
         } catch (WireException e) {
             channel.respond(
@@ -118,11 +116,7 @@ public final class SendProcessor {
     }
 
     /** Submits a send that may have waited for its rate limit, while the group's state changed. */
-    private void submit(
-            RemotingChannel channel,
-            RemotingCommand request,
-            PendingSend pending,
-            boolean mayForward) {
+    private void submit(RemotingChannel channel, RemotingCommand request, PendingSend pending) {
         if (context.options().topology().isDraining()) {
             // The deletion of the group waits only for the sends that were submitted before it
             // began.
@@ -130,21 +124,11 @@ public final class SendProcessor {
                     new Refusal(
                             Refusal.Reason.STOPPED,
                             "broker group " + context.group() + " is being deleted"));
-        } else if (mayForward && !forwarder.isServedHere() && forwarder.forward(channel, request)) {
+        } else if (forwarder.forward(channel, request)) {
             pending.release();
         } else {
             sendQueue.send(pending);
         }
-    }
-
-    /**
-     * Returns whether the master will later contact the sender, for a transaction check or a reply.
-     * Such a send needs a direct connection and cannot be forwarded.
-     */
-    private static boolean needsDirectConnection(
-            RemotingChannel channel, SendRequestHeader header) {
-        PropertyScan scan = ClientSession.of(channel).scan().scan(header.properties());
-        return isHalf(header, scan) || scan.replyTo() != null;
     }
 
     private PendingSend accept(
@@ -183,6 +167,9 @@ public final class SendProcessor {
             sessions.requester(replyTo, channel);
         }
         MessageDraft.Half half = isHalf(header, scan) ? half(scan, header) : null;
+        if (half != null || replyTo != null) {
+            forwarder.expectCallback(channel, header.producerGroup(), replyTo);
+        }
         long deliverAtMs = scan.isDelayed() ? deliverAtMs(scan) : DeliveryTime.NOW;
         if (half != null && deliverAtMs != DeliveryTime.NOW) {
             throw illegal("a transactional message cannot be delayed");

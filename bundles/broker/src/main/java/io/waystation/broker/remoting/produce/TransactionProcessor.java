@@ -91,6 +91,9 @@ public final class TransactionProcessor {
 
         @Override
         public void refused(Refusal refusal) {
+            if (Refusals.isTakenOver(channel, request, refusal)) {
+                return;
+            }
             if (request.isOneWay()) {
                 LOG.info(
                         "Rejected the end of a transaction of producer group {}: {}",

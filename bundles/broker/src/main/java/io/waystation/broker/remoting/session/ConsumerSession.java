@@ -167,6 +167,10 @@ public final class ConsumerSession {
         return expired;
     }
 
+    synchronized @Nullable Member member(String clientId) {
+        return members.get(clientId);
+    }
+
     /** Returns the members, sorted by client id. */
     public synchronized List<Member> members() {
         return List.copyOf(members.values());

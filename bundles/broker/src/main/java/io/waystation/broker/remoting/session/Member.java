@@ -2,6 +2,8 @@ package io.waystation.broker.remoting.session;
 
 import io.waystation.wire.net.RemotingChannel;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.function.Supplier;
 
 /**
@@ -20,6 +22,13 @@ public record Member(
         boolean isOwnClient,
         long seenNs,
         Supplier<String> zoneSupplier) {
+
+    /**
+     * Returns the client's earlier registration if that has another open connection, or else this.
+     */
+    Member unlessConnected(@Nullable Member known) {
+        return known != null && known.channel != channel && known.channel.isOpen() ? known : this;
+    }
 
     String zone() {
         return zoneSupplier.get();

@@ -89,7 +89,7 @@ public final class RedeliveryGuard {
     }
 
     /** Returns whether an offset commit would skip messages that have to be delivered again. */
-    boolean skipsMessages(String group, long queue, long offset) {
+    public boolean skipsMessages(String group, long queue, long offset) {
         Backlog backlog = backlog(group, queue);
         return backlog != null && isBeyond(backlog, group, queue, offset);
     }

@@ -17,6 +17,7 @@ import io.waystation.wire.WireException;
 import io.waystation.wire.body.ConsumerData;
 import io.waystation.wire.body.HeartbeatData;
 import io.waystation.wire.body.SubscriptionData;
+import io.waystation.wire.header.SendRequestHeader;
 import io.waystation.wire.net.RemotingChannel;
 
 import org.jspecify.annotations.Nullable;
@@ -105,8 +106,12 @@ public final class Sessions {
                         ClientCompatibility.isOwnClient(request),
                         clock.monotonicNs(),
                         zones.zoneSupplier(channel, request));
+        // A former master relays heartbeats, and may soon stop. The client's own connection lasts.
+        boolean isRelayed = SendRequestHeader.FOR_MASTER.equals(request.remark());
         for (ConsumerData consumer : heartbeat.consumers()) {
-            register(member, consumer, heartbeat.withoutSubscriptions());
+            ConsumerSession session = isRelayed ? consumers.get(consumer.groupName()) : null;
+            Member known = session == null ? null : session.member(member.clientId());
+            register(member.unlessConnected(known), consumer, heartbeat.withoutSubscriptions());
         }
         for (String group : heartbeat.producerGroups()) {
             producers.compute(
@@ -114,11 +119,14 @@ public final class Sessions {
                     (name, members) -> {
                         Map<String, Member> all =
                                 members == null ? new ConcurrentHashMap<>() : members;
-                        all.put(member.clientId(), member);
+                        all.compute(
+                                member.clientId(),
+                                (_, known) -> isRelayed ? member.unlessConnected(known) : member);
                         return all;
                     });
         }
-        if (!heartbeat.producerGroups().isEmpty()) {
+        if (!heartbeat.producerGroups().isEmpty()
+                && !(isRelayed && requesters.containsKey(member.clientId()))) {
             requester(heartbeat.clientId(), channel);
         }
         watch(channel);
