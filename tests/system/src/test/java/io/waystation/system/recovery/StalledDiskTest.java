@@ -9,16 +9,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.waystation.system.drill.AcknowledgedMessages;
 import io.waystation.system.drill.ThreeNodes;
 import io.waystation.system.server.CommandLine.Outcome;
-import io.waystation.system.server.Prerequisites;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -29,10 +26,7 @@ final class StalledDiskTest {
     @ParameterizedTest
     @ValueSource(strings = {"sync", "raft"})
     void anotherNodeTakesOverUntilTheDiskResponds(String strategy) throws Exception {
-        Prerequisites.require(
-                Files.isExecutable(Path.of("/usr/bin/strace"))
-                        && System.getProperty("user.name").equals("root"),
-                "it needs strace, and root to attach it");
+        SlowFsyncs.requireTools();
         try (ThreeNodes nodes = new ThreeNodes(strategy, Map.of())) {
             nodes.start();
             String stalled = nodes.cluster().controllerLeader();
@@ -45,8 +39,7 @@ final class StalledDiskTest {
             try (AcknowledgedMessages messages = new AcknowledgedMessages(nameServers, "Orders")) {
                 messages.awaitMoreIn(GROUP);
 
-                Process stall = blockFsyncs(nodes, stalled);
-                try {
+                try (var _ = new SlowFsyncs(nodes, List.of(stalled), Duration.ofSeconds(1_000))) {
                     long startNs = System.nanoTime();
                     nodes.await("another master", () -> !nodes.master().equals(stalled));
                     messages.awaitMoreIn(GROUP);
@@ -57,9 +50,6 @@ final class StalledDiskTest {
                     assertEquals(1, check.code(), check::toString);
                     assertTrue(check.out().contains("DISK_STALLED, " + stalled), check::toString);
                     assertNotEquals(stalled, nodes.cluster().controllerLeader());
-                } finally {
-                    stall.destroy();
-                    stall.waitFor();
                 }
 
                 nodes.cluster().awaitInSync(ThreeNodes.LIMIT);
@@ -72,24 +62,5 @@ final class StalledDiskTest {
                 assertEquals(Set.of(), messages.missing(nameServers));
             }
         }
-    }
-
-    /** Blocks the node's fsync calls with {@code strace} until the returned process ends. */
-    private static Process blockFsyncs(ThreeNodes nodes, String node) throws IOException {
-        long pid =
-                nodes.cluster().status().nodes().stream()
-                        .filter(status -> status.node().equals(node))
-                        .findFirst()
-                        .orElseThrow()
-                        .pid();
-        return new ProcessBuilder(
-                        "strace",
-                        "--follow-forks",
-                        "--attach=" + pid,
-                        "--trace=fsync,fdatasync,msync",
-                        "--inject=fsync,fdatasync,msync:delay_enter=1000s")
-                .redirectErrorStream(true)
-                .redirectOutput(nodes.home(node).resolve("strace.log").toFile())
-                .start();
     }
 }
