@@ -366,8 +366,8 @@ final class RouteExchange implements RouteRegistry, AutoCloseable {
     private void warnOfDuplicateMaster(BrokerRoute route) {
         if (route.brokerId() == GroupRoute.MASTER_ID && localRoutes.isMasterOf(route.group())) {
             LOG.error(
-                    "Node {} is master of group {} too, as this node is: give each its own"
-                            + " broker.group",
+                    "Node {} is master of group {} too, as this node is. Unless the master has"
+                            + " just changed, give each its own broker.group",
                     route.node().value(),
                     route.group().value());
         }

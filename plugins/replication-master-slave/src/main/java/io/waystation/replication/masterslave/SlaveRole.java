@@ -27,6 +27,13 @@ final class SlaveRole implements Role {
     /** The time without a message from the master after which the slave starts a new session. */
     private static final long SESSION_TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
+    /**
+     * Replaces {@link #SESSION_TIMEOUT_NS} once the master streams its log. A master is silent
+     * during each fsync. If that ended the session, the slaves of a master with a slow disk would
+     * miss its frames, and none could take over.
+     */
+    private static final long STREAM_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
+
     private static final long UNKNOWN = Long.MAX_VALUE;
 
     private final ReplicaContext context;
@@ -40,6 +47,7 @@ final class SlaveRole implements Role {
     private State state = State.MATCHING;
     private long session;
     private long lastReceivedNs;
+    private long timeoutNs;
     private long committedByMaster;
     private boolean isFlushQueued;
 
@@ -134,7 +142,7 @@ final class SlaveRole implements Role {
 
     @Override
     public void tick() {
-        if (nowNs() - lastReceivedNs > SESSION_TIMEOUT_NS) {
+        if (nowNs() - lastReceivedNs > timeoutNs) {
             startSession();
         } else {
             flush();
@@ -158,6 +166,7 @@ final class SlaveRole implements Role {
         }
         state = State.MATCHING;
         received.clear();
+        timeoutNs = SESSION_TIMEOUT_NS;
         indexToVerify = UNKNOWN;
         session = context.environment().random().nextLong();
         lastReceivedNs = nowNs();
@@ -274,6 +283,7 @@ final class SlaveRole implements Role {
             startSession();
             return;
         }
+        timeoutNs = STREAM_TIMEOUT_NS;
         committedByMaster = Math.max(committedByMaster, append.committedIndex());
         if (indexToVerify == UNKNOWN && append.committedIndex() > 0) {
             indexToVerify = append.committedIndex();

@@ -79,6 +79,19 @@ class SlaveTest {
     }
 
     @Test
+    void keepsItsSessionDuringASlowFsyncOfTheMaster() {
+        followMaster();
+        append(4, 4, frame(5, TERM_3));
+        long before = replica.session();
+
+        replica.advanceMs(9_000);
+        assertEquals(before, replica.session());
+
+        replica.advanceMs(2_000);
+        assertNotEquals(before, replica.session());
+    }
+
+    @Test
     void startsNewSessionAfterGap() {
         followMaster();
         long before = replica.session();
