@@ -5,6 +5,7 @@ import io.waystation.controller.options.ConfigurationCatalogue;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.route.ClientZones;
+import io.waystation.spi.transport.NodeTransport;
 
 import java.util.ArrayList;
 import java.util.Collections;
@@ -50,6 +51,12 @@ public record Configuration(Map<String, String> values, List<Revision> history) 
 
     /** The key that lists the nodes that should be controller voters, separated by {@code +}. */
     public static final String VOTERS = "controller.voters";
+
+    /** The key that sets how long a master may be silent before it is replaced. */
+    public static final String FAILURE_DETECTION = "cluster.failureDetectionMs";
+
+    /** The maximum value of {@link #FAILURE_DETECTION}. */
+    public static final int FAILURE_DETECTION_MS_MAX = 10_000;
 
     /** The value stored under a zone's {@link #networksKey} if the zone has no client networks. */
     public static final String NO_NETWORKS = "none";
@@ -135,6 +142,12 @@ public record Configuration(Map<String, String> values, List<Revision> history) 
      */
     public List<NodeId> voters() {
         return nodes(values, VOTERS);
+    }
+
+    /** Returns the value of {@link #FAILURE_DETECTION}, or its default. */
+    public int failureDetectionMs() {
+        String value = values.get(FAILURE_DETECTION);
+        return value == null ? NodeTransport.DEFAULT_FAILURE_DETECTION_MS : Integer.parseInt(value);
     }
 
     /** Returns the nodes that an option lists, or an empty list if the option is not set. */

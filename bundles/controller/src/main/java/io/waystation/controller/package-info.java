@@ -23,7 +23,9 @@
  * promises to refuse elections for the lease duration plus a margin for clock drift ({@link
  * io.waystation.controller.lease.VoterPromises VoterPromises}, {@link
  * io.waystation.controller.lease.LeaseTimes LeaseTimes}). Promises are not stored, so a restarted
- * voter refuses elections for that long.
+ * voter refuses elections for that long. Each confirmation states its {@link
+ * io.waystation.controller.lease.LeaseExtension LeaseExtension}, so voters and masters need not
+ * agree on the configured duration.
  *
  * <h2>Elections</h2>
  *

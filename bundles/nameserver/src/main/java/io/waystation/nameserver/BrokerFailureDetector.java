@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -33,7 +34,7 @@ import java.util.function.LongSupplier;
  *   <li>If the broker responds, it is kept.
  *   <li>If the connection is refused, the broker is removed immediately.
  *   <li>If two consecutive probes get no response, the broker is removed, but only if a majority of
- *       the name servers is reachable.
+ *       the name servers is reachable and the failure detection time has passed.
  * </ul>
  *
  * <p>A removed broker is added again on its next heartbeat. Thread-safe; does not block.
@@ -54,6 +55,7 @@ final class BrokerFailureDetector {
     private final LongSupplier clockNs;
     private final Map<Replica, MonitoredBroker> monitored = new HashMap<>();
     private boolean isPartitioned;
+    private IntSupplier failureDetectionMs = () -> 0;
 
     private record Replica(GroupName group, NodeId node) {}
 
@@ -85,6 +87,11 @@ final class BrokerFailureDetector {
         this.table = table;
         this.client = client;
         this.clockNs = clockNs;
+    }
+
+    /** Sets the source of the time for which a silent broker must stay in the routes. */
+    synchronized void tolerateSilence(IntSupplier timeMs) {
+        failureDetectionMs = timeMs;
     }
 
     /** Records a heartbeat or the first registration of a broker. */
@@ -187,6 +194,11 @@ final class BrokerFailureDetector {
         return ProbeResult.NO_RESPONSE;
     }
 
+    private boolean mayBePaused(MonitoredBroker broker) {
+        long silentMs = TimeUnit.NANOSECONDS.toMillis(clockNs.getAsLong() - broker.lastHeartbeatNs);
+        return silentMs < RouteExchange.HEARTBEAT_INTERVAL_MS + failureDetectionMs.getAsInt();
+    }
+
     private synchronized void onProbeResult(MonitoredBroker broker, ProbeResult result) {
         BrokerRoute route = broker.route;
         Replica replica = new Replica(route.group(), route.node());
@@ -197,7 +209,9 @@ final class BrokerFailureDetector {
         broker.unansweredProbes = isUnresponsive ? broker.unansweredProbes + 1 : 0;
         boolean hasFailed =
                 result == ProbeResult.CONNECTION_REFUSED
-                        || (broker.unansweredProbes >= UNANSWERED_PROBES_MAX && !isPartitioned);
+                        || (broker.unansweredProbes >= UNANSWERED_PROBES_MAX
+                                && !isPartitioned
+                                && !mayBePaused(broker));
         if (monitored.get(replica) == broker && !hasNewHeartbeat && hasFailed) {
             monitored.remove(replica);
             table.withdraw(route.group(), route.node(), route.term());

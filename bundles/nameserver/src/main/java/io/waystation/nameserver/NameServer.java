@@ -20,6 +20,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 
 /** A running name server, which listens on its port until it is closed. Thread-safe. */
@@ -175,6 +176,13 @@ final class NameServer implements AutoCloseable {
      */
     void withhold(Predicate<GroupName> isDraining) {
         table.withhold(isDraining);
+    }
+
+    /** See {@link BrokerFailureDetector#tolerateSilence}. */
+    void tolerateSilence(IntSupplier timeMs) {
+        if (exchange != null) {
+            exchange.failureDetector().tolerateSilence(timeMs);
+        }
     }
 
     /** Returns the registry to which brokers publish their routes. */

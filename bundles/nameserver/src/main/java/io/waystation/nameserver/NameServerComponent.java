@@ -102,6 +102,7 @@ public final class NameServerComponent {
                         new ClientZones(settings.node_zone(), networks),
                         config,
                         new PortSecurity(transport.tls(), access));
+        server.tolerateSilence(transport::failureDetectionMs);
         tls = transport.tls();
         tls.reportRoutes(server::encryption);
         server.withhold(group -> topology.current().isDraining(group));

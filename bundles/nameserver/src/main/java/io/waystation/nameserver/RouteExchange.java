@@ -51,6 +51,7 @@ final class RouteExchange implements RouteRegistry, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RouteExchange.class);
     private static final long TICK_MS = 1_000;
     private static final int TICKS_PER_HEARTBEAT = 2;
+    static final long HEARTBEAT_INTERVAL_MS = TICKS_PER_HEARTBEAT * TICK_MS;
     private static final int TICKS_PER_REPAIR = 30;
     private static final int TICKS_PER_CLIENT_DISCONNECT = 30;
 
@@ -221,6 +222,10 @@ final class RouteExchange implements RouteRegistry, AutoCloseable {
      */
     void onPartition(Runnable disconnectClients) {
         this.disconnectClients = disconnectClients;
+    }
+
+    BrokerFailureDetector failureDetector() {
+        return failureDetector;
     }
 
     /** Returns the number of currently reachable members, including this one. */

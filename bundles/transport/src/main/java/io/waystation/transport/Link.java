@@ -31,6 +31,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 
 /**
  * An established connection to a peer, shared by all channels. Methods run on the I/O thread unless
@@ -60,7 +61,7 @@ final class Link extends ChannelInboundHandlerAdapter {
 
     private final Channel channel;
     private final NodeId peer;
-    private final int idleTimeoutMs;
+    private final IntSupplier idleTimeoutMs;
     private final ChannelRegistry switchboard;
     private final RefusalLog refusals;
 
@@ -103,7 +104,7 @@ final class Link extends ChannelInboundHandlerAdapter {
     Link(
             Channel channel,
             NodeId peer,
-            int idleTimeoutMs,
+            IntSupplier idleTimeoutMs,
             ChannelRegistry switchboard,
             RefusalLog refusals,
             BooleanSupplier predatesTls) {
@@ -183,8 +184,9 @@ final class Link extends ChannelInboundHandlerAdapter {
     private void heartbeat() {
         idleIntervals = isIdle ? idleIntervals + 1 : 0;
         isIdle = true;
-        if (idleIntervals * HEARTBEAT_INTERVAL_MS >= idleTimeoutMs) {
-            close("nothing was received for " + idleTimeoutMs + " ms");
+        int timeoutMs = idleTimeoutMs.getAsInt();
+        if (idleIntervals * HEARTBEAT_INTERVAL_MS >= timeoutMs) {
+            close("nothing was received for " + timeoutMs + " ms");
         } else if (predatesTls.getAsBoolean()) {
             close("reconnecting with TLS");
         } else if (channel.isWritable()) {

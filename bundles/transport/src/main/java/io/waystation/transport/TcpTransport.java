@@ -51,7 +51,10 @@ import java.util.function.Predicate;
 @SuppressWarnings("FutureReturnValueIgnored")
 public final class TcpTransport
         implements NodeTransport, PeerDirectory, ChannelSuspension, AutoCloseable {
-    /** The time without any received data after which a connection is closed. */
+    /**
+     * The time without any received data after which a connection is closed. It grows with {@link
+     * #failureDetectionMs()}, because a closed connection counts as a failure of the peer.
+     */
     static final int IDLE_TIMEOUT_MS = 3_000;
 
     private static final int CONNECT_TIMEOUT_MS = 1_000;
@@ -102,6 +105,7 @@ public final class TcpTransport
     private final Map<String, ChannelEndpoint> open = new ConcurrentHashMap<>();
     private final Channel port;
     private volatile int listeningPort;
+    private volatile int failureDetectionMs = DEFAULT_FAILURE_DETECTION_MS;
 
     // The following fields are confined to the I/O thread.
     private final ChannelRegistry registry = new ChannelRegistry();
@@ -376,7 +380,7 @@ public final class TcpTransport
                     new Link(
                             channel,
                             peer,
-                            idleTimeoutMs,
+                            () -> idleTimeoutMs + failureDetectionMs - DEFAULT_FAILURE_DETECTION_MS,
                             registry,
                             refusals,
                             () -> !requiredTls && checks.tls().isRequired());
@@ -463,6 +467,16 @@ public final class TcpTransport
                 runOnLoop(() -> stopDialing(node));
             }
         }
+    }
+
+    @Override
+    public int failureDetectionMs() {
+        return failureDetectionMs;
+    }
+
+    @Override
+    public void setFailureDetectionMs(int timeMs) {
+        failureDetectionMs = timeMs;
     }
 
     @Override

@@ -307,6 +307,18 @@ public final class TransportComponent
     }
 
     @Override
+    public int failureDetectionMs() {
+        return transport.failureDetectionMs();
+    }
+
+    @Override
+    public void setFailureDetectionMs(int timeMs) {
+        if (transport instanceof TcpTransport tcp) {
+            tcp.setFailureDetectionMs(timeMs);
+        }
+    }
+
+    @Override
     public void suspendChannels(Predicate<String> names) {
         if (transport instanceof TcpTransport tcp) {
             tcp.suspendChannels(names);

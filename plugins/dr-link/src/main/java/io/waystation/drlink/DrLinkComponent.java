@@ -10,6 +10,7 @@ import io.waystation.spi.site.SiteConfigurations;
 import io.waystation.spi.site.SiteGroup;
 import io.waystation.spi.site.SiteGroups;
 import io.waystation.spi.site.SiteMessageHandler;
+import io.waystation.spi.transport.NodeTransport;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
@@ -38,6 +39,7 @@ import java.util.Optional;
 public final class DrLinkComponent {
     private final Settings settings;
     private final BundleContext context;
+    private final NodeTransport transport;
     private final SiteConfigurations.Subscription subscription;
 
     // The following fields are guarded by this object's monitor.
@@ -80,7 +82,9 @@ public final class DrLinkComponent {
     public DrLinkComponent(
             Settings settings,
             BundleContext context,
-            @Reference SiteConfigurations configurations) {
+            @Reference SiteConfigurations configurations,
+            @Reference NodeTransport transport) {
+        this.transport = transport;
         this.settings = settings;
         this.context = context;
         subscription = configurations.subscribe("the DR link", this::apply);
@@ -102,7 +106,8 @@ public final class DrLinkComponent {
                                     () -> Optional.ofNullable(routes),
                                     () -> Optional.ofNullable(shared),
                                     this::isDiskStalled,
-                                    () -> Optional.ofNullable(messages)));
+                                    () -> Optional.ofNullable(messages),
+                                    transport::failureDetectionMs));
             registration = context.registerService(DisasterRecovery.class, link, null);
         }
     }

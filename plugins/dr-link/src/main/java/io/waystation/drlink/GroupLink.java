@@ -69,7 +69,7 @@ final class GroupLink implements AutoCloseable {
         return fetcher;
     }
 
-    GroupReport report() {
+    GroupReport report(int failureDetectionMs) {
         SiteGroup group = context.group();
         SiteStatus status = group.status().orElse(null);
         return new GroupReport(
@@ -81,7 +81,8 @@ final class GroupLink implements AutoCloseable {
                 status == null ? 0 : primary.leaseLeftNs(status.epoch()),
                 problem(status),
                 seeding.progress(),
-                primary.mode(status));
+                primary.mode(status),
+                failureDetectionMs);
     }
 
     private String problem(@Nullable SiteStatus status) {

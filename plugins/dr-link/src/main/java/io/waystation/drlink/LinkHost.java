@@ -4,9 +4,11 @@ import io.waystation.spi.route.RouteRegistry;
 import io.waystation.spi.site.SharedSettings;
 import io.waystation.spi.site.SiteGroups;
 import io.waystation.spi.site.SiteMessageHandler;
+import io.waystation.spi.transport.NodeTransport;
 
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -21,7 +23,8 @@ public record LinkHost(
         Supplier<Optional<RouteRegistry>> routes,
         Supplier<Optional<SharedSettings>> settings,
         BooleanSupplier isDiskStalled,
-        Supplier<Optional<SiteMessageHandler>> messages) {
+        Supplier<Optional<SiteMessageHandler>> messages,
+        IntSupplier failureDetectionMs) {
     /** Creates a host without a management service. */
     public LinkHost(
             String zone,
@@ -29,6 +32,13 @@ public record LinkHost(
             Supplier<Optional<RouteRegistry>> routes,
             Supplier<Optional<SharedSettings>> settings,
             BooleanSupplier isDiskStalled) {
-        this(zone, groups, routes, settings, isDiskStalled, Optional::empty);
+        this(
+                zone,
+                groups,
+                routes,
+                settings,
+                isDiskStalled,
+                Optional::empty,
+                () -> NodeTransport.DEFAULT_FAILURE_DETECTION_MS);
     }
 }

@@ -102,7 +102,9 @@ record LinkRequests(
                 options().node(),
                 host.zone(),
                 hasWitness(),
-                links.values().stream().map(GroupLink::report).toList(),
+                links.values().stream()
+                        .map(link -> link.report(host.failureDetectionMs().getAsInt()))
+                        .toList(),
                 true,
                 voter.promises());
     }

@@ -6,9 +6,11 @@ import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.site.SiteRole;
 import io.waystation.spi.site.SiteStatus;
+import io.waystation.spi.transport.NodeTransport;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Decides when a mirror's master attempts an automatic failover, and which loss it accepts. The
@@ -96,7 +98,20 @@ final class TakeoverPolicy {
             graceFromNs = nowNs;
         }
         wasResponding = isResponding;
-        return isResponding && nowNs - graceFromNs < GRACE_NS;
+        return isResponding && nowNs - graceFromNs < GRACE_NS + electionDelayNs(primaries);
+    }
+
+    /** Returns how much later than by default the primary site replaces a silent master. */
+    private static long electionDelayNs(List<ReplicaView> primaries) {
+        int extensionMs =
+                primaries.stream()
+                        .mapToInt(
+                                replica ->
+                                        replica.group().failureDetectionMs()
+                                                - NodeTransport.DEFAULT_FAILURE_DETECTION_MS)
+                        .max()
+                        .orElse(0);
+        return TimeUnit.MILLISECONDS.toNanos(extensionMs);
     }
 
     /** Returns the error for a failover that is refused for the given reason. */

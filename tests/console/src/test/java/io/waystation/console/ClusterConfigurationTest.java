@@ -324,6 +324,28 @@ final class ClusterConfigurationTest {
         }
     }
 
+    @Test
+    @Order(8)
+    void changesTheFailureDetectionTimeForAllGroups() {
+        String key = "cluster.failureDetectionMs";
+        browser.go("/configuration/groups?group=g1");
+        browser.rowAction("#settings", key, "change");
+        browser.type("#setting-cluster-failureDetectionMs", "3s");
+        browser.picture("failure-detection");
+        browser.click("#submit");
+        browser.seeText("#preview", "3 s");
+        browser.picture("failure-detection-preview");
+        browser.click("#submit");
+        browser.until(
+                "the value in force on all nodes",
+                () ->
+                        cluster.query("config", "effective").findParents("key").stream()
+                                .filter(row -> row.path("key").asText().equals(key))
+                                .map(row -> row.path("value").asText())
+                                .toList()
+                                .equals(List.of("3000")));
+    }
+
     /** Sends a series of messages and returns the broker groups that stored them. */
     private static Set<String> send(Producer producer, String text) {
         Set<String> groups = new HashSet<>();

@@ -155,7 +155,7 @@ class ClusterPlantedFaultTest {
             voters.add(voter);
             if (voters.size() > VOTERS.size() / 2) {
                 lease.recordHeartbeat(heartbeat, now, Long.MAX_VALUE);
-                voters.forEach(each -> lease.confirm(heartbeat, each));
+                voters.forEach(each -> lease.confirm(heartbeat, each, 0));
             }
         }
 

@@ -10,9 +10,9 @@ import java.util.Set;
 
 /**
  * A master's lease in one term. It runs from the send time of the latest heartbeat that a majority
- * of the voters has confirmed. It is measured with two clocks, one of which keeps running while the
- * machine is suspended. The lease ends when it expires on either clock, or when the clocks drift
- * apart.
+ * of the voters has confirmed, for the shortest duration that one of them has promised. It is
+ * measured with two clocks, one of which keeps running while the machine is suspended. The lease
+ * ends when it expires on either clock, or when the clocks drift apart.
  *
  * <p>Not thread-safe.
  */
@@ -23,6 +23,7 @@ public final class MasterLease {
     private Set<NodeId> voters;
     private final Deque<Heartbeat> pendingHeartbeats = new ArrayDeque<>();
     private Moment renewedAt = new Moment(0, 0);
+    private long durationNs;
     private boolean isGranted;
     private long limit;
 
@@ -44,6 +45,7 @@ public final class MasterLease {
         final Moment sent;
         final long limit;
         final Set<NodeId> confirmed = new HashSet<>();
+        long extensionNs = Long.MAX_VALUE;
 
         Heartbeat(long number, Moment sent, long limit) {
             this.number = number;
@@ -92,13 +94,17 @@ public final class MasterLease {
     /**
      * Records a voter's confirmation of a heartbeat, and renews the lease once a majority has
      * confirmed it.
+     *
+     * @param extensionNs the extension of the lease that this voter has promised
      */
-    public void confirm(long number, NodeId voter) {
+    public void confirm(long number, NodeId voter, long extensionNs) {
         for (Heartbeat heartbeat : pendingHeartbeats) {
             if (heartbeat.number == number && voters.contains(voter)) {
                 heartbeat.confirmed.add(voter);
+                heartbeat.extensionNs = Math.min(heartbeat.extensionNs, extensionNs);
                 if (heartbeat.confirmed.size() >= VoterSet.majority(voters.size())) {
                     renewedAt = heartbeat.sent;
+                    durationNs = times.leaseNs() + heartbeat.extensionNs;
                     isGranted = true;
                     limit = Math.max(limit, heartbeat.limit);
                     pendingHeartbeats.removeIf(earlier -> earlier.number <= number);
@@ -124,8 +130,8 @@ public final class MasterLease {
     public long untilNs(Moment now) {
         boolean isHeld =
                 isGranted
-                        && now.bootNs() - renewedAt.bootNs() < times.leaseNs()
+                        && now.bootNs() - renewedAt.bootNs() < durationNs
                         && now.driftFromNs(renewedAt) <= times.marginNs();
-        return isHeld ? renewedAt.monotonicNs() + times.leaseNs() : Long.MIN_VALUE;
+        return isHeld ? renewedAt.monotonicNs() + durationNs : Long.MIN_VALUE;
     }
 }

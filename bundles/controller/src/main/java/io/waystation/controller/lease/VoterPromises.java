@@ -18,10 +18,10 @@ import java.util.TreeMap;
  * <p>Agreements are durable, but promises are not. A restarted voter therefore refuses all
  * elections until any earlier promise must have expired.
  *
- * <p>Not thread-safe. All times come from the voter's monotonic clock.
+ * <p>Not thread-safe. All times come from the voter's {@link RunningClock}.
  */
 public final class VoterPromises {
-    private final LeaseTimes times;
+    private final LeaseExtension extension;
     private final long startedNs;
     private final Map<GroupName, Long> untilNs = new HashMap<>();
     private final Map<GroupName, Long> agreed;
@@ -33,8 +33,8 @@ public final class VoterPromises {
      * @param agreed for each group, the group version at which this voter has agreed to an
      *     election, as stored before the restart
      */
-    public VoterPromises(LeaseTimes times, long startedNs, Map<GroupName, Long> agreed) {
-        this.times = times;
+    public VoterPromises(LeaseExtension extension, long startedNs, Map<GroupName, Long> agreed) {
+        this.extension = extension;
         this.startedNs = startedNs;
         this.agreed = new TreeMap<>(agreed);
     }
@@ -52,7 +52,7 @@ public final class VoterPromises {
         if (!(isCurrentMaster || order > 0) || hasAgreed(group)) {
             return false;
         }
-        untilNs.put(group.group(), nowNs + times.promiseNs());
+        promise(group.group(), nowNs);
         return true;
     }
 
@@ -61,15 +61,19 @@ public final class VoterPromises {
      * keeps a newly elected master from being replaced before its first heartbeat can arrive.
      */
     public void onMasterElected(GroupName group, long nowNs) {
-        untilNs.merge(group, nowNs + times.promiseNs(), Math::max);
+        promise(group, nowNs);
+    }
+
+    private void promise(GroupName group, long nowNs) {
+        untilNs.merge(group, nowNs + extension.promiseNs(), Math::max);
     }
 
     /**
      * Returns whether all lease promises for a group have expired, so that an election is allowed.
      */
     public boolean hasExpired(GroupName group, long nowNs) {
-        long until = untilNs.getOrDefault(group, startedNs + times.promiseNs());
-        return nowNs - Math.max(until, startedNs + times.promiseNs()) >= 0;
+        return nowNs - startedNs >= extension.longestPromiseNs()
+                && nowNs - untilNs.getOrDefault(group, startedNs) >= 0;
     }
 
     /**

@@ -123,6 +123,14 @@ public final class ControllerComponent {
                 "the topology",
                 new TopologySync(
                         topology, node.mastership().topology(), peers, environment.features()));
+        metadata.subscribe(
+                "the failure detection time",
+                snapshot -> {
+                    int timeMs = snapshot.configuration().failureDetectionMs();
+                    peers.setFailureDetectionMs(timeMs);
+                    node.mastership().reportFailureDetectionMs(timeMs);
+                    node.mastership().falseFailovers().onState(snapshot.state());
+                });
         metadata.start();
         services =
                 List.of(
@@ -133,6 +141,8 @@ public final class ControllerComponent {
                         context.registerService(
                                 LocalVoterState.class, (LocalVoterState) node::appliedState, null),
                         context.registerService(NodeAlarmSource.class, node.health(), null),
+                        context.registerService(
+                                NodeAlarmSource.class, node.mastership().falseFailovers(), null),
                         context.registerService(DiskUser.class, node.diskUser(), null),
                         context.registerService(MastershipProvider.class, node.mastership(), null),
                         context.registerService(MastershipAdmin.class, admin, null),

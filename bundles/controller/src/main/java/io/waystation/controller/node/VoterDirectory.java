@@ -37,6 +37,10 @@ record VoterDirectory(Path path) {
         return path.resolve("controller.mv.db");
     }
 
+    LeaseExtensionFile leaseExtension() {
+        return new LeaseExtensionFile(path.resolve("lease-extension"));
+    }
+
     boolean hasDatabase() {
         return database().toFile().length() > 0;
     }

@@ -48,6 +48,7 @@ final class VoterHost implements VoterPorts, Membership, AutoCloseable {
     private final NodeEnvironment environment;
     private final SerialExecutor executor;
     private final ControllerDatabase database;
+    private final LeaseExtensionFile leaseExtension;
     private final VoterMachine machine;
     private final Voter voter;
     private final Proposals proposals =
@@ -85,6 +86,7 @@ final class VoterHost implements VoterPorts, Membership, AutoCloseable {
         this.self = options.self();
         this.node = node;
         this.environment = environment;
+        leaseExtension = new VoterDirectory(options.directory()).leaseExtension();
         database = ControllerDatabase.open(options.directory());
         executor = environment.executor("controller", TASKS_MAX);
         try {
@@ -231,8 +233,22 @@ final class VoterHost implements VoterPorts, Membership, AutoCloseable {
 
     @Override
     public void storeAgreements(Map<GroupName, Long> agreed) {
+        storeOrFail(() -> database.storeAgreements(agreed));
+    }
+
+    @Override
+    public void storeLeaseExtension(long extensionNs) {
+        storeOrFail(() -> leaseExtension.write(extensionNs));
+    }
+
+    @Override
+    public long storedLeaseExtensionNs() {
+        return leaseExtension.read();
+    }
+
+    private void storeOrFail(Runnable write) {
         try {
-            database.storeAgreements(agreed);
+            write.run();
         } catch (WaystationException e) {
             machine.failed(e);
             throw e;

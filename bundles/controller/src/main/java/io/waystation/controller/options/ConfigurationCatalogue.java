@@ -19,6 +19,7 @@ import io.waystation.spi.settings.ValueType;
 import io.waystation.spi.settings.catalog.SettingsCatalog;
 import io.waystation.spi.settings.catalog.StrategyName;
 import io.waystation.spi.topology.GroupDefinition;
+import io.waystation.spi.transport.NodeTransport;
 
 import org.jspecify.annotations.Nullable;
 
@@ -66,8 +67,22 @@ public final class ConfigurationCatalogue {
                     "Networks whose clients belong to the zone unless they declare another. Write"
                             + " the zone's name in lower case.");
 
+    /** The setting from which the lease and the related timeouts derive. */
+    public static final Setting FAILURE_DETECTION =
+            new Setting(
+                    Scope.CLUSTER,
+                    Configuration.FAILURE_DETECTION,
+                    new ValueType.Whole(
+                            NodeTransport.DEFAULT_FAILURE_DETECTION_MS,
+                            Configuration.FAILURE_DETECTION_MS_MAX),
+                    Integer.toString(NodeTransport.DEFAULT_FAILURE_DETECTION_MS),
+                    "How long a master may be silent before it is replaced, in all broker groups."
+                            + " A longer time tolerates pauses, such as VM snapshots, but delays"
+                            + " failovers. Planned hand-overs do not wait for it.");
+
     /** The keys that do not belong to a broker group. */
-    public static final List<Setting> CLUSTER_OPTIONS = List.of(DRAINED, NETWORKS, VOTERS);
+    public static final List<Setting> CLUSTER_OPTIONS =
+            List.of(FAILURE_DETECTION, DRAINED, NETWORKS, VOTERS);
 
     /** The maximum number of voters. More would make decisions slower but no safer. */
     public static final int VOTERS_MAX = 5;
@@ -134,10 +149,13 @@ public final class ConfigurationCatalogue {
     }
 
     /**
-     * Converts a group option as a user wrote it ({@code 3d}, {@code SYNC}) to the form that {@link
+     * Converts an option as a user wrote it ({@code 3d}, {@code SYNC}) to the form that {@link
      * #check} accepts.
      */
     public static String normalize(String key, String value) {
+        if (key.equals(FAILURE_DETECTION.key())) {
+            return FAILURE_DETECTION.normalize(value);
+        }
         Matcher matcher = KEY.matcher(key);
         Setting option = matcher.matches() ? option(matcher.group(2)) : null;
         return option == null ? value : option.normalize(value);
@@ -156,6 +174,10 @@ public final class ConfigurationCatalogue {
             if (value.split("\\+").length > VOTERS_MAX) {
                 throw refused(key + " names more than " + VOTERS_MAX + " nodes");
             }
+            return;
+        }
+        if (key.equals(FAILURE_DETECTION.key())) {
+            checkValue(key, value, FAILURE_DETECTION);
             return;
         }
         if (ZONE_KEY.matcher(key).matches()) {
@@ -185,11 +207,14 @@ public final class ConfigurationCatalogue {
     }
 
     /**
-     * Checks that all nodes understand a group option.
+     * Checks that all nodes understand an option.
      *
      * @throws WaystationException ({@code ERROR}) if it needs a higher feature level
      */
     public static void checkLevel(String key, ClusterFeatures features) {
+        if (key.equals(FAILURE_DETECTION.key())) {
+            features.require(FeatureLevel.V4, "The option " + key);
+        }
         Matcher matcher = KEY.matcher(key);
         if (matcher.matches() && LEVEL_2_OPTIONS.contains(matcher.group(2))) {
             features.require(FeatureLevel.V2, "The option " + key);

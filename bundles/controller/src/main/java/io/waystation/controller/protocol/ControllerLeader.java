@@ -22,7 +22,6 @@ import io.waystation.controller.election.ElectionPlanner.Submit;
 import io.waystation.controller.election.ElectionPlanner.SubmitLater;
 import io.waystation.controller.election.ElectionPlanner.Wait;
 import io.waystation.controller.election.RecoveryWait;
-import io.waystation.controller.lease.VoterPromises;
 import io.waystation.controller.protocol.Message.ElectionRecorded;
 import io.waystation.controller.protocol.Message.GroupVote;
 import io.waystation.controller.protocol.Message.GroupVoteRequest;
@@ -43,6 +42,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Performs the duties of the controller leader: it elects masters, registers replicas, validates
@@ -67,7 +67,7 @@ final class ControllerLeader {
     private final VoterOptions options;
     private final VoterPorts ports;
     private final ReplicaTracker replicaTracker;
-    private final VoterPromises promises;
+    private final Predicate<GroupName> hasOwnPromiseExpired;
     private final ElectionObserver electionObserver;
     private final GroupMembers members;
     private final RecoveryWait recovery;
@@ -81,13 +81,13 @@ final class ControllerLeader {
             VoterOptions options,
             VoterPorts ports,
             ReplicaTracker replicaTracker,
-            VoterPromises promises,
+            Predicate<GroupName> hasOwnPromiseExpired,
             ElectionObserver electionObserver,
             ControllerState state) {
         this.options = options;
         this.ports = ports;
         this.replicaTracker = replicaTracker;
-        this.promises = promises;
+        this.hasOwnPromiseExpired = hasOwnPromiseExpired;
         this.electionObserver = electionObserver;
         this.members = new GroupMembers(ports, replicaTracker);
         this.recovery = new RecoveryWait(options.recoveryWaitNs(), ports::wallMs);
@@ -298,7 +298,7 @@ final class ControllerLeader {
         }
         boolean isUrgent =
                 versionToEnd > 0
-                        || (!tally.isAgreedByAny() && promises.hasExpired(group.group(), now));
+                        || (!tally.isAgreedByAny() && hasOwnPromiseExpired.test(group.group()));
         // Poll the voters at every tick while an election is imminent, and otherwise at the
         // heartbeat interval. The first election of a strategy epoch needs no votes.
         long pauseNs = isUrgent ? VoterOptions.TICK_NS : options.times().heartbeatIntervalNs();

@@ -81,8 +81,11 @@ public sealed interface Message {
      * A voter's response to a heartbeat, or its unsolicited notification of new decisions.
      *
      * @param number the heartbeat's sequence number; 0 for a notification
+     * @param extensionNs the time by which the voter extends the leases that it confirms here;
+     *     always 0 below feature level 4
      */
-    record HeartbeatResponse(long number, List<ReplicaResponse> replicas) implements ToNode {}
+    record HeartbeatResponse(long number, List<ReplicaResponse> replicas, long extensionNs)
+            implements ToNode {}
 
     /**
      * One replica's part of a heartbeat response.

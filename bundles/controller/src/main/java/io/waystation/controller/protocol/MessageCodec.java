@@ -75,9 +75,7 @@ public final class MessageCodec {
                             .number(heartbeatRequest.voterSetVersion())
                             .each(heartbeatRequest.replicas(), MessageCodec::write);
             case HeartbeatResponse heartbeatResponse ->
-                    out.tag(HEARTBEAT_RESPONSE)
-                            .number(heartbeatResponse.number())
-                            .each(heartbeatResponse.replicas(), MessageCodec::write);
+                    write(out.tag(HEARTBEAT_RESPONSE), heartbeatResponse);
             case CommandRequest request -> {
                 out.tag(COMMAND_REQUEST).flag(request.isForwarded());
                 CommandCodec.write(out, request.command());
@@ -157,7 +155,10 @@ public final class MessageCodec {
                     new HeartbeatRequest(
                             in.number(), in.number(), in.each(MessageCodec::replicaHeartbeat));
             case HEARTBEAT_RESPONSE ->
-                    new HeartbeatResponse(in.number(), in.each(MessageCodec::replicaResponse));
+                    new HeartbeatResponse(
+                            in.number(),
+                            in.each(MessageCodec::replicaResponse),
+                            in.hasRemaining() ? in.number() : 0);
             case COMMAND_REQUEST -> {
                 boolean isForwarded = in.flag();
                 yield new CommandRequest(CommandCodec.read(in), isForwarded);
@@ -288,6 +289,14 @@ public final class MessageCodec {
 
     private static ReplicaView replica(Decoder in) {
         return new ReplicaView(in.group(), in.node(), in.number(), in.texts(), RecordCodec.end(in));
+    }
+
+    /** Omits an extension of 0, because releases below feature level 4 reject the field. */
+    private static void write(Encoder out, HeartbeatResponse response) {
+        out.number(response.number()).each(response.replicas(), MessageCodec::write);
+        if (response.extensionNs() != 0) {
+            out.number(response.extensionNs());
+        }
     }
 
     private static void write(Encoder out, ReplicaResponse response) {

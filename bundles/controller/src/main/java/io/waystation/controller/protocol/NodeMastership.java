@@ -1,5 +1,6 @@
 package io.waystation.controller.protocol;
 
+import io.waystation.controller.Configuration;
 import io.waystation.controller.ControllerCommand;
 import io.waystation.controller.Election;
 import io.waystation.controller.RecordElection;
@@ -31,6 +32,7 @@ import io.waystation.spi.mastership.Mastership;
 import io.waystation.spi.mastership.MastershipProvider;
 import io.waystation.spi.mastership.Placement;
 import io.waystation.spi.mastership.ReplicaIdentity;
+import io.waystation.spi.transport.NodeTransport;
 
 import java.util.HashSet;
 import java.util.List;
@@ -59,8 +61,10 @@ public final class NodeMastership implements MastershipProvider, AutoCloseable {
     private final NodePorts ports;
     private final SerialExecutor executor;
     private final AdminClient admin;
+    private final FalseFailovers falseFailovers;
 
     private volatile Consumer<Placement> placements = placement -> {};
+    private volatile int failureDetectionMs = NodeTransport.DEFAULT_FAILURE_DETECTION_MS;
 
     // The following fields are confined to the executor.
     private VoterSet voters;
@@ -98,6 +102,7 @@ public final class NodeMastership implements MastershipProvider, AutoCloseable {
         this.times = times;
         this.environment = environment;
         this.ports = ports;
+        this.falseFailovers = new FalseFailovers(self, environment.clock());
         this.executor = environment.executor("mastership", TASKS_MAX);
         this.admin =
                 new AdminClient(
@@ -139,6 +144,31 @@ public final class NodeMastership implements MastershipProvider, AutoCloseable {
     @Override
     public void watch(Consumer<Placement> watcher) {
         placements = watcher;
+    }
+
+    /**
+     * Sets the failure detection time that this node reports as in effect. Its leases do not depend
+     * on it, because the voters state their duration.
+     */
+    public void reportFailureDetectionMs(int timeMs) {
+        failureDetectionMs = timeMs;
+    }
+
+    /**
+     * Returns a replica's options, with this node's failure detection time unless it is the
+     * default.
+     */
+    Map<String, String> withFailureDetection(Map<String, String> options) {
+        if (failureDetectionMs == NodeTransport.DEFAULT_FAILURE_DETECTION_MS) {
+            return options;
+        }
+        Map<String, String> all = new TreeMap<>(options);
+        all.put(Configuration.FAILURE_DETECTION, Integer.toString(failureDetectionMs));
+        return all;
+    }
+
+    public FalseFailovers falseFailovers() {
+        return falseFailovers;
     }
 
     /** Returns the administrative operations for this node. */
@@ -208,8 +238,7 @@ public final class NodeMastership implements MastershipProvider, AutoCloseable {
                         replicaResponse -> {
                             ReplicaMastership replica = replicas.get(replicaResponse.group());
                             if (replica != null) {
-                                replica.onHeartbeatResponse(
-                                        voter, response.number(), replicaResponse);
+                                replica.onHeartbeatResponse(voter, response, replicaResponse);
                             }
                         });
     }
@@ -301,6 +330,7 @@ public final class NodeMastership implements MastershipProvider, AutoCloseable {
     }
 
     private void tickPeriodically() {
+        falseFailovers.onHeartbeat(ports.moment().bootNs());
         sendHeartbeat();
         requestDesiredStates();
         sendUnavailable();

@@ -332,6 +332,7 @@ final class ReplicaMastership implements Mastership {
 
     @Override
     public void serves(Term term) {
+        node.falseFailovers().onServing(incarnation.group(), term);
         long now = node.environment().clock().wallMs();
         SelfElectedReplica replica = selfElected;
         long lost =
@@ -377,6 +378,7 @@ final class ReplicaMastership implements Mastership {
 
     @Override
     public void leave() {
+        node.falseFailovers().onClosed(incarnation.group());
         synchronized (leaseLock) {
             hasLeft = true;
             lease = null;
@@ -418,7 +420,7 @@ final class ReplicaMastership implements Mastership {
                 masterTerm,
                 latest == null ? 0 : latest.version(),
                 end,
-                reported,
+                node.withFailureDetection(reported),
                 limit);
     }
 
@@ -441,7 +443,9 @@ final class ReplicaMastership implements Mastership {
                 GroupOptions.STRATEGY,
                 incarnation.ownOptions().getOrDefault(GroupOptions.STRATEGY, ""));
         return new DesiredStateRequest(
-                        incarnation.group(), List.copyOf(replica.members()), effective)
+                        incarnation.group(),
+                        List.copyOf(replica.members()),
+                        node.withFailureDetection(effective))
                 .withEnd(incarnation.logEnd().get());
     }
 
@@ -455,13 +459,14 @@ final class ReplicaMastership implements Mastership {
         Objects.requireNonNull(selfElected).want(desiredState);
     }
 
-    void onHeartbeatResponse(NodeId voter, long heartbeatNumber, ReplicaResponse response) {
+    void onHeartbeatResponse(
+            NodeId voter, Message.HeartbeatResponse message, ReplicaResponse response) {
         if (response.incarnation() != incarnation.id()) {
             return;
         }
         synchronized (leaseLock) {
             if (lease != null && leaseTerm.equals(response.confirmedTerm())) {
-                lease.confirm(heartbeatNumber, voter);
+                lease.confirm(message.number(), voter, message.extensionNs());
             }
         }
         GroupDecision decision = response.newDecision();

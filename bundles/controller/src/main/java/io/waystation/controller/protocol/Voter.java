@@ -6,6 +6,9 @@ import io.waystation.controller.KeyValues;
 import io.waystation.controller.Registration;
 import io.waystation.controller.VoterSet;
 import io.waystation.controller.admin.ReplicaView;
+import io.waystation.controller.lease.LeaseExtension;
+import io.waystation.controller.lease.LeaseTimes;
+import io.waystation.controller.lease.RunningClock;
 import io.waystation.controller.lease.VoterPromises;
 import io.waystation.controller.protocol.Message.CommandRequest;
 import io.waystation.controller.protocol.Message.DesiredStateRequest;
@@ -48,6 +51,8 @@ public final class Voter {
     private final RaftMember self;
     private final VoterOptions options;
     private final VoterPorts ports;
+    private final RunningClock running;
+    private final LeaseExtension extension;
     private final VoterPromises promises;
     private final VoterReconfiguration reconfiguration;
     private final ElectionObserver electionObserver;
@@ -81,10 +86,16 @@ public final class Voter {
         this.state = state;
         this.keyValueHistory = new KeyValueHistory(state.keyValues());
         this.storedAgreements = new TreeMap<>(agreed);
-        this.promises = new VoterPromises(options.times(), ports.nowNs(), agreed);
+        this.running = new RunningClock(ports::nowNs);
+        this.extension =
+                new LeaseExtension(
+                        options.times(),
+                        ports.storedLeaseExtensionNs(),
+                        ports::storeLeaseExtension);
+        this.promises = new VoterPromises(extension, running.nowNs(), agreed);
         this.electionObserver = new ElectionObserver(ports::wallMs);
         this.reconfiguration =
-                new VoterReconfiguration(self, options.times(), ports, state.voters());
+                new VoterReconfiguration(self, extension::longestPromiseNs, ports, state.voters());
     }
 
     /** Handles a message from any node, including this one. */
@@ -164,6 +175,9 @@ public final class Voter {
      * at least every {@link VoterOptions#TICK_NS}.
      */
     public void tick() {
+        extension.update(
+                LeaseTimes.extensionNs(state.configuration().failureDetectionMs()),
+                running.nowNs());
         boolean isLeader = self.node().equals(ports.leader());
         if (isLeader != (leaderRole != null)) {
             leaderRole =
@@ -172,7 +186,7 @@ public final class Voter {
                                     options,
                                     ports,
                                     replicaTracker,
-                                    promises,
+                                    group -> promises.hasExpired(group, running.nowNs()),
                                     electionObserver,
                                     state)
                             : null;
@@ -228,7 +242,7 @@ public final class Voter {
                 }
             }
             if (group.master() != null && (old == null || !old.term().equals(group.term()))) {
-                promises.onMasterElected(group.group(), ports.nowNs());
+                promises.onMasterElected(group.group(), running.nowNs());
                 if (leaderRole != null) {
                     leaderRole.onElected(old, group);
                 }
@@ -241,7 +255,8 @@ public final class Voter {
                                                 .add(decisionNotice(group, registration)));
             }
         }
-        notices.forEach((node, responses) -> ports.send(node, new HeartbeatResponse(0, responses)));
+        notices.forEach(
+                (node, responses) -> ports.send(node, new HeartbeatResponse(0, responses, 0)));
     }
 
     private static ReplicaResponse decisionNotice(GroupRecord group, Registration registration) {
@@ -261,7 +276,9 @@ public final class Voter {
             }
         }
         if (!responses.isEmpty()) {
-            ports.send(node, new HeartbeatResponse(request.number(), responses));
+            ports.send(
+                    node,
+                    new HeartbeatResponse(request.number(), responses, extension.currentNs()));
         }
     }
 
@@ -291,7 +308,7 @@ public final class Voter {
                         && heartbeat.masterTerm() != null
                         && (leaderRole == null || leaderRole.mayConfirm(group.group()))
                         && promises.confirmHeartbeat(
-                                group, node, heartbeat.masterTerm(), ports.nowNs());
+                                group, node, heartbeat.masterTerm(), running.nowNs());
         return isConfirmed || isReplicaBehind
                 ? new ReplicaResponse(
                         group.group(),
@@ -321,7 +338,7 @@ public final class Voter {
     }
 
     private GroupVote vote(GroupRecord group, long versionToEnd, Map<GroupName, Long> newlyAgreed) {
-        long now = ports.nowNs();
+        long now = running.nowNs();
         boolean agrees = versionToEnd > 0 && promises.agree(group, versionToEnd, now);
         if (agrees && storedAgreements.getOrDefault(group.group(), 0L) != versionToEnd) {
             newlyAgreed.put(group.group(), versionToEnd);

@@ -41,6 +41,15 @@ public interface VoterPorts {
      */
     void storeAgreements(Map<GroupName, Long> agreed);
 
+    /**
+     * Durably stores the limit of a {@link io.waystation.controller.lease.LeaseExtension}. It
+     * blocks and fails like {@link #storeAgreements}.
+     */
+    void storeLeaseExtension(long extensionNs);
+
+    /** Returns the last value of {@link #storeLeaseExtension}, or 0. May block on disk I/O. */
+    long storedLeaseExtensionNs();
+
     /** Returns all known cluster nodes, including this one. */
     Set<NodeId> nodes();
 

@@ -2,7 +2,6 @@ package io.waystation.controller.protocol;
 
 import io.waystation.controller.ChangeVoters;
 import io.waystation.controller.VoterSet;
-import io.waystation.controller.lease.LeaseTimes;
 import io.waystation.controller.protocol.Message.MembershipRequest;
 import io.waystation.controller.protocol.Message.MembershipResponse;
 import io.waystation.controller.protocol.Message.VoterSetUpdate;
@@ -18,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongSupplier;
 
 /**
  * Tracks whether this voter belongs to the current voter set. On the leader, it also adds or
@@ -35,7 +35,7 @@ final class VoterReconfiguration {
     private static final long PROPOSAL_RETRY_NS = 200_000_000;
 
     private final RaftMember self;
-    private final LeaseTimes times;
+    private final LongSupplier longestPromiseNs;
     private final VoterPorts ports;
     private VoterSet current;
 
@@ -54,9 +54,10 @@ final class VoterReconfiguration {
     /** The configured voters if no step was needed for them, until a voter reports a change. */
     private @Nullable List<NodeId> reconciled;
 
-    VoterReconfiguration(RaftMember self, LeaseTimes times, VoterPorts ports, VoterSet current) {
+    VoterReconfiguration(
+            RaftMember self, LongSupplier longestPromiseNs, VoterPorts ports, VoterSet current) {
         this.self = self;
-        this.times = times;
+        this.longestPromiseNs = longestPromiseNs;
         this.ports = ports;
         this.current = current;
         this.sinceNs = ports.nowNs();
@@ -94,7 +95,7 @@ final class VoterReconfiguration {
     }
 
     MembershipResponse membershipResponse() {
-        boolean isSettled = ports.nowNs() - sinceNs >= times.promiseNs();
+        boolean isSettled = ports.nowNs() - sinceNs >= longestPromiseNs.getAsLong();
         return new MembershipResponse(self.number(), current.version(), isSettled);
     }
 

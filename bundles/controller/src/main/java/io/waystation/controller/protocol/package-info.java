@@ -58,7 +58,8 @@
  *
  * <p>{@link NodeMastership} is thread-safe. It runs on one serial executor, which also delivers the
  * replicas' callbacks. Leases are guarded by a lock, so that any thread can read them. {@link
- * Voter} is not thread-safe: its host calls it serially, and it blocks only to store an agreement.
+ * Voter} is not thread-safe: its host calls it serially, and it blocks only to store an agreement
+ * or its lease extension.
  */
 @NullMarked
 package io.waystation.controller.protocol;

@@ -7,6 +7,7 @@ import static io.waystation.controller.GroupFixture.GROUP;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.controller.GroupCommand;
@@ -16,6 +17,8 @@ import io.waystation.spi.NodeId;
 
 import org.junit.jupiter.api.Test;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -28,15 +31,17 @@ class LeaseTest {
 
     private final GroupFixture group = GroupFixture.running();
     private final MasterLease lease = new MasterLease(TIMES, Set.of(V1, V2, V3));
-    private final VoterPromises voter = new VoterPromises(TIMES, 0, Map.of());
+    private final List<Long> stored = new ArrayList<>();
+    private final LeaseExtension extension = new LeaseExtension(TIMES, 0, stored::add);
+    private final VoterPromises voter = new VoterPromises(extension, 0, Map.of());
 
     @Test
     void leaseStartsAtSendTimeOfHeartbeatConfirmedByMajority() {
         lease.recordHeartbeat(1, at(50), 0);
-        lease.confirm(1, V1);
-        lease.confirm(1, V1);
+        lease.confirm(1, V1, 0);
+        lease.confirm(1, V1, 0);
         assertEquals(Long.MIN_VALUE, lease.untilNs(at(900)), "one voter is no majority");
-        lease.confirm(1, V3);
+        lease.confirm(1, V3, 0);
         assertEquals(1050, lease.untilNs(at(900)));
         assertEquals(Long.MIN_VALUE, lease.untilNs(at(1050)));
     }
@@ -45,8 +50,8 @@ class LeaseTest {
     void doesNotCombineConfirmationsOfDifferentHeartbeats() {
         lease.recordHeartbeat(1, at(0), 0);
         lease.recordHeartbeat(2, at(100), 0);
-        lease.confirm(1, V1);
-        lease.confirm(2, V2);
+        lease.confirm(1, V1, 0);
+        lease.confirm(2, V2, 0);
         assertEquals(Long.MIN_VALUE, lease.untilNs(at(200)));
     }
 
@@ -64,15 +69,15 @@ class LeaseTest {
         lease.recordHeartbeat(1, at(0), 0);
         confirm(1);
         lease.recordHeartbeat(2, at(100), 0);
-        lease.confirm(2, V1);
+        lease.confirm(2, V1, 0);
         lease.changeVoters(Set.of(V1, V2));
-        lease.confirm(2, V2);
+        lease.confirm(2, V2, 0);
         assertEquals(1000, lease.untilNs(at(200)), "as before");
         lease.recordHeartbeat(3, at(200), 0);
-        lease.confirm(3, V1);
-        lease.confirm(3, V3);
+        lease.confirm(3, V1, 0);
+        lease.confirm(3, V3, 0);
         assertEquals(1000, lease.untilNs(at(300)), "v3 votes no longer");
-        lease.confirm(3, V2);
+        lease.confirm(3, V2, 0);
         assertEquals(1200, lease.untilNs(at(300)));
     }
 
@@ -117,7 +122,7 @@ class LeaseTest {
 
     @Test
     void restartedVoterRefusesElectionsUntilPromisesExpire() {
-        VoterPromises restarted = new VoterPromises(TIMES, 700, Map.of());
+        VoterPromises restarted = new VoterPromises(extension, 700, Map.of());
         assertFalse(restarted.hasExpired(GROUP, 1799));
         assertTrue(restarted.hasExpired(GROUP, 1800));
     }
@@ -127,7 +132,7 @@ class LeaseTest {
         long version = group.group().version();
         assertTrue(voter.agree(group.group(), version, 2000));
         assertFalse(voter.confirmHeartbeat(group.group(), A, group.group().term(), 2001));
-        VoterPromises restarted = new VoterPromises(TIMES, 3000, voter.agreed());
+        VoterPromises restarted = new VoterPromises(extension, 3000, voter.agreed());
         assertFalse(restarted.confirmHeartbeat(group.group(), A, group.group().term(), 3001));
         group.apply(new GroupCommand.Reaffirm(GROUP, version));
         assertTrue(restarted.confirmHeartbeat(group.group(), A, group.group().term(), 3002));
@@ -151,12 +156,48 @@ class LeaseTest {
         assertTrue(voter.confirmHeartbeat(group.group(), C, group.group().term(), 0));
     }
 
+    @Test
+    void leaseLastsAsLongAsTheShortestPromiseOfItsMajority() {
+        lease.recordHeartbeat(1, at(0), 0);
+        lease.confirm(1, V1, 2000);
+        lease.confirm(1, V2, 9000);
+        assertEquals(3000, lease.untilNs(at(2999)));
+    }
+
+    @Test
+    void longerPromiseOutlivesAShorterSetting() {
+        extension.update(9000, 20_000);
+        assertTrue(voter.confirmHeartbeat(group.group(), A, group.group().term(), 20_000));
+        extension.update(0, 20_000);
+        assertTrue(voter.confirmHeartbeat(group.group(), A, group.group().term(), 20_100));
+
+        extension.update(0, 30_999);
+        assertFalse(voter.hasExpired(GROUP, 30_999));
+        assertEquals(List.of(9000L), stored);
+        extension.update(0, 31_000);
+        assertTrue(voter.hasExpired(GROUP, 31_000));
+        assertEquals(List.of(9000L, 0L), stored);
+    }
+
+    @Test
+    void extensionIsNotPromisedUnlessItIsStored() {
+        LeaseExtension failing =
+                new LeaseExtension(
+                        TIMES,
+                        0,
+                        _ -> {
+                            throw new IllegalStateException("disk full");
+                        });
+        assertThrows(IllegalStateException.class, () -> failing.update(9000, 0));
+        assertEquals(0, failing.currentNs());
+    }
+
     private static Moment at(long ns) {
         return new Moment(ns, ns);
     }
 
     private void confirm(long heartbeat) {
-        lease.confirm(heartbeat, V1);
-        lease.confirm(heartbeat, V2);
+        lease.confirm(heartbeat, V1, 0);
+        lease.confirm(heartbeat, V2, 0);
     }
 }

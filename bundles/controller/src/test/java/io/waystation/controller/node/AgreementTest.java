@@ -1,6 +1,8 @@
 package io.waystation.controller.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.controller.Configuration;
 import io.waystation.controller.ControllerCommand;
@@ -88,7 +90,7 @@ class AgreementTest {
         try (ControllerDatabase database = ControllerDatabase.open(directory)) {
             Voter voter = startVoter(database);
             assertEquals(1, countHeartbeatResponses(voter), "confirmed before the agreement");
-            nowNs += LONG_NS;
+            runFor(voter, LONG_NS);
             voter.receive(LEADER, new VoteRequest(List.of(new GroupVoteRequest(GROUP, VERSION))));
             assertEquals(
                     List.of(new VoteResponse(List.of(new GroupVote(GROUP, VERSION, true, true)))),
@@ -97,6 +99,32 @@ class AgreementTest {
         }
         try (ControllerDatabase database = ControllerDatabase.open(directory)) {
             assertEquals(0, countHeartbeatResponses(startVoter(database)), "after the restart");
+        }
+    }
+
+    @Test
+    void pausedVoterDoesNotCountItsPauseAgainstTheMaster() {
+        try (ControllerDatabase database = ControllerDatabase.open(directory)) {
+            Voter voter = startVoter(database);
+            runFor(voter, LONG_NS);
+            assertEquals(1, countHeartbeatResponses(voter));
+            nowNs += LONG_NS;
+            assertFalse(agrees(voter));
+            runFor(voter, LeaseTimes.DEFAULT.promiseNs());
+            assertTrue(agrees(voter), "the master stayed silent");
+        }
+    }
+
+    private boolean agrees(Voter voter) {
+        voter.receive(LEADER, new VoteRequest(List.of(new GroupVoteRequest(GROUP, VERSION))));
+        return ((VoteResponse) sent.getLast()).votes().getFirst().hasAgreed();
+    }
+
+    private void runFor(Voter voter, long durationNs) {
+        long endNs = nowNs + durationNs;
+        while (nowNs < endNs) {
+            nowNs += VoterOptions.TICK_NS;
+            voter.tick();
         }
     }
 
@@ -134,6 +162,16 @@ class AgreementTest {
                     @Override
                     public void storeAgreements(Map<GroupName, Long> agreed) {
                         database.storeAgreements(agreed);
+                    }
+
+                    @Override
+                    public void storeLeaseExtension(long extensionNs) {
+                        throw new AssertionError("the lease is not extended");
+                    }
+
+                    @Override
+                    public long storedLeaseExtensionNs() {
+                        return 0;
                     }
 
                     @Override

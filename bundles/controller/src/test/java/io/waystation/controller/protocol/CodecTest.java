@@ -126,7 +126,8 @@ class CodecTest {
                         2,
                         List.of(
                                 new ReplicaResponse(GROUP, 1, TERM, null),
-                                new ReplicaResponse(GROUP, 1, null, group.decision()))),
+                                new ReplicaResponse(GROUP, 1, null, group.decision())),
+                        0),
                 new CommandRequest(new GroupCommand.Reaffirm(GROUP, 9), true),
                 new VoteRequest(
                         List.of(new GroupVoteRequest(GROUP, 4), new GroupVoteRequest(GROUP, 0))),
@@ -228,6 +229,19 @@ class CodecTest {
                 new ChangeKeyValues(4, 2, Map.of("a", "b"), new FeatureLevel(level));
         assertEquals(command, CommandCodec.decode(bytes));
         assertEquals(bytes, CommandCodec.encode(command));
+    }
+
+    @Test
+    void heartbeatResponseKeepsItsReleasedFormatUnlessTheLeaseIsExtended() {
+        String released = "0502" + "0000000000000007" + "00000000";
+        Map.of(0L, released, 1_000_000_000L, released + "000000003b9aca00")
+                .forEach(
+                        (extensionNs, hex) -> {
+                            Message response = new HeartbeatResponse(7, List.of(), extensionNs);
+                            ByteBuffer bytes = ByteBuffer.wrap(HexFormat.of().parseHex(hex));
+                            assertEquals(bytes, MessageCodec.encode(response));
+                            assertEquals(response, MessageCodec.decode(bytes));
+                        });
     }
 
     @Test

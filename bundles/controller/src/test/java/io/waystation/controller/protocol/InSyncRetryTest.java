@@ -60,7 +60,9 @@ final class InSyncRetryTest {
                             new ReplicaMastership.Incarnation(
                                     GROUP, A, IDENTITY, () -> LogEnd.EMPTY, Map.of(), 1),
                             node);
-            replica.onHeartbeatResponse(A, 0, new ReplicaResponse(GROUP, 1, null, elected));
+            ReplicaResponse notice = new ReplicaResponse(GROUP, 1, null, elected);
+            replica.onHeartbeatResponse(
+                    A, new Message.HeartbeatResponse(0, List.of(notice), 0), notice);
 
             replica.alterInSync(elected, Set.of(A, B));
             replica.alterInSync(elected, Set.of(A, B));

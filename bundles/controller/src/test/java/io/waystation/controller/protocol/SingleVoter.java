@@ -88,6 +88,16 @@ final class SingleVoter implements VoterPorts, Membership {
     }
 
     @Override
+    public void storeLeaseExtension(long extensionNs) {
+        throw new AssertionError("the lease is not extended");
+    }
+
+    @Override
+    public long storedLeaseExtensionNs() {
+        return 0;
+    }
+
+    @Override
     public Set<NodeId> nodes() {
         return Set.of();
     }

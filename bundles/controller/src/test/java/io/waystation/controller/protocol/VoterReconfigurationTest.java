@@ -41,7 +41,8 @@ final class VoterReconfigurationTest implements VoterPorts, Membership {
     private Set<NodeId> upToDate = Set.of(A);
     private long nowNs;
     private final VoterReconfiguration reconfiguration =
-            new VoterReconfiguration(SELF, LeaseTimes.DEFAULT, this, new VoterSet(4, Map.of(A, 0)));
+            new VoterReconfiguration(
+                    SELF, LeaseTimes.DEFAULT::promiseNs, this, new VoterSet(4, Map.of(A, 0)));
 
     @Test
     void newNodeBecomesLearnerAndRaftVoterBeforeJoiningVoterSet() {
@@ -175,6 +176,16 @@ final class VoterReconfigurationTest implements VoterPorts, Membership {
     @Override
     public void storeAgreements(Map<GroupName, Long> agreed) {
         throw new AssertionError("no agreement is expected");
+    }
+
+    @Override
+    public void storeLeaseExtension(long extensionNs) {
+        throw new AssertionError("the lease is not extended");
+    }
+
+    @Override
+    public long storedLeaseExtensionNs() {
+        return 0;
     }
 
     @Override

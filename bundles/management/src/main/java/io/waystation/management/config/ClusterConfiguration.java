@@ -56,7 +56,10 @@ public final class ClusterConfiguration {
         this.node = node;
     }
 
-    /** Returns the desired and the actual value of each group option. */
+    /**
+     * Returns the desired and the actual value of each group option, and of the failure detection
+     * time.
+     */
     public ConfigurationState state() {
         return context.read(
                 SEE_CONFIGURATION,
@@ -68,6 +71,7 @@ public final class ClusterConfiguration {
                             entries.add(entry(view, group, option));
                         }
                     }
+                    entries.add(FailureDetectionOption.entry(view));
                     return new ConfigurationState(view.state().configuration().revision(), entries);
                 });
     }
@@ -190,6 +194,7 @@ public final class ClusterConfiguration {
         }
         Configuration next = new Configuration(desired, now.history());
         List<String> effects = new ArrayList<>(NetworkTable.effects(now, next));
+        effects.addAll(FailureDetectionOption.effects(now, next));
         effects.addAll(
                 view.state().groups().values().stream()
                         .filter(group -> !next.groupOptions(group.group()).equals(group.options()))

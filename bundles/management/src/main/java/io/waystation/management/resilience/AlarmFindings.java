@@ -36,6 +36,7 @@ final class AlarmFindings {
                     "METADATA_LIMIT",
                     "METRICS_EXPOSED",
                     "QUARANTINE",
+                    "REPEATED_ELECTIONS",
                     "RETENTION_HELD",
                     "RETENTION_PAUSED",
                     "SECRETS_DISCARDED",

@@ -7,6 +7,7 @@ import io.waystation.spi.settings.catalog.SettingsCatalog;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * What a form needs to know about a setting.
@@ -89,7 +90,9 @@ public record Declaration(
         return SettingsCatalog.find(key)
                 .or(
                         () ->
-                                ConfigurationCatalogue.GROUP_OPTIONS.stream()
+                                Stream.concat(
+                                                ConfigurationCatalogue.GROUP_OPTIONS.stream(),
+                                                ConfigurationCatalogue.CLUSTER_OPTIONS.stream())
                                         .filter(option -> option.key().equals(key))
                                         .findFirst());
     }

@@ -155,7 +155,9 @@ public record EffectiveSettings(
 
         void addOption(SettingState option) {
             String key = option.declaration().key();
-            if (SettingsCatalog.ownerOf(key) != Owner.DATA) {
+            if (GroupSettings.isShared(key)) {
+                addShared(option);
+            } else if (SettingsCatalog.ownerOf(key) != Owner.DATA) {
                 option.values().stream()
                         .filter(value -> !value.effective().isEmpty())
                         .forEach(
@@ -167,6 +169,21 @@ public record EffectiveSettings(
                                                         ? inherited(option)
                                                         : "group option",
                                                 value.group()));
+            }
+        }
+
+        private void addShared(SettingState option) {
+            for (SettingState.Value value : option.values()) {
+                if (!value.effective().isEmpty()) {
+                    String origin = value.saved().isEmpty() ? DEFAULT : "cluster configuration";
+                    add(
+                            new Choice(
+                                    Owner.SITE,
+                                    option.declaration().key(),
+                                    value.effective(),
+                                    origin),
+                            value.node());
+                }
             }
         }
 

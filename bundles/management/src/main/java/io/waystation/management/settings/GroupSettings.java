@@ -1,6 +1,7 @@
 package io.waystation.management.settings;
 
 import io.waystation.controller.Configuration;
+import io.waystation.controller.options.ConfigurationCatalogue;
 import io.waystation.management.Endpoint;
 import io.waystation.management.config.ClusterConfiguration;
 import io.waystation.management.config.ConfigurationState;
@@ -26,7 +27,10 @@ import java.util.stream.Collectors;
 public record GroupSettings(ClusterConfiguration configuration) {
     private static final String PREFIX = "group.";
 
-    /** Returns each option with its value on every replica. The members are not an option here. */
+    /**
+     * Returns each option with its value on every replica. The members are not an option here. The
+     * last is the failure detection time, which all groups share and each node reports.
+     */
     @Endpoint(
             route = "GET /configuration/groups",
             action = "SEE_CONFIGURATION",
@@ -36,7 +40,12 @@ public record GroupSettings(ClusterConfiguration configuration) {
                 configuration.state().entries().stream()
                         .collect(Collectors.toMap(ConfigurationState.Entry::key, entry -> entry));
         List<String> groups =
-                entries.keySet().stream().map(GroupSettings::groupOf).distinct().sorted().toList();
+                entries.keySet().stream()
+                        .filter(key -> key.startsWith(PREFIX))
+                        .map(GroupSettings::groupOf)
+                        .distinct()
+                        .sorted()
+                        .toList();
         List<SettingState> states = new ArrayList<>();
         for (SettingsCatalog.Section section : SettingsCatalog.SECTIONS) {
             for (Setting option : section.of(Scope.GROUP)) {
@@ -49,7 +58,36 @@ public record GroupSettings(ClusterConfiguration configuration) {
                                 List.of()));
             }
         }
+        states.add(
+                failureDetection(
+                        Objects.requireNonNull(entries.get(Configuration.FAILURE_DETECTION))));
         return states;
+    }
+
+    private static SettingState failureDetection(ConfigurationState.Entry entry) {
+        Setting option = ConfigurationCatalogue.FAILURE_DETECTION;
+        String expected = entry.desired().isEmpty() ? option.defaultText() : entry.desired();
+        List<Value> values = new ArrayList<>();
+        entry.actual()
+                .forEach(
+                        (node, reported) -> {
+                            State state =
+                                    reported.equals(expected) ? State.IN_EFFECT : State.PENDING;
+                            values.add(
+                                    new Value(
+                                            "",
+                                            node,
+                                            reported,
+                                            entry.desired(),
+                                            reported.isEmpty() ? State.UNKNOWN : state));
+                        });
+        return new SettingState(
+                Declaration.of(option, "Failure detection", ManagedBy.FORM), values, List.of());
+    }
+
+    /** Returns whether an option has one value for all groups. It is then its own key. */
+    public static boolean isShared(String option) {
+        return option.equals(Configuration.FAILURE_DETECTION);
     }
 
     /** Returns the changes to the document that give the groups these options. */
@@ -64,13 +102,13 @@ public record GroupSettings(ClusterConfiguration configuration) {
         return key.substring(PREFIX.length(), key.lastIndexOf('.'));
     }
 
-    /** Returns the option of a key of the form {@code group.NAME.OPTION}. */
+    /** Returns the option of a shared key, or of one of the form {@code group.NAME.OPTION}. */
     public static String optionOf(String key) {
-        return key.substring(key.lastIndexOf('.') + 1);
+        return isShared(key) ? key : key.substring(key.lastIndexOf('.') + 1);
     }
 
     private static String key(String group, String option) {
-        return Configuration.key(new GroupName(group), option);
+        return isShared(option) ? option : Configuration.key(new GroupName(group), option);
     }
 
     private static List<Value> values(

@@ -163,7 +163,7 @@ final class SofaMember implements GroupChannel.ConnectionListener, AutoCloseable
 
     private MemberOptions options(Setup setup, GroupServices services, StateMachine machine) {
         int electionMs = setup.times().electionTimeoutMs();
-        MemberOptions member = new MemberOptions(channel);
+        MemberOptions member = new MemberOptions(channel, () -> isFollowing(setup.self()));
         member.setInitialConf(setup.voters());
         member.setServiceFactory(services);
         member.setFsm(machine);
@@ -221,6 +221,11 @@ final class SofaMember implements GroupChannel.ConnectionListener, AutoCloseable
         }
     }
 
+    private boolean isFollowing(RaftMember self) {
+        NodeId leader = leader();
+        return leader != null && !leader.equals(self.node()) && channel.isConnected(leader);
+    }
+
     private int suspectTimeoutMs() {
         return Math.min(SUSPECT_TIMEOUT_MS, times.electionTimeoutMs());
     }
@@ -256,7 +261,7 @@ final class SofaMember implements GroupChannel.ConnectionListener, AutoCloseable
      *     itself
      */
     private void setElectionTimeout(int timeoutMs, int candidacyDelayMs) {
-        if (options.getElectionTimeoutMs() != timeoutMs) {
+        if (options.baseElectionTimeoutMs() != timeoutMs) {
             int candidacyTimeoutMs = timeoutMs + candidacyDelayMs;
             node.resetElectionTimeoutMs(candidacyTimeoutMs);
             options.replaceElectionTimeoutMs(candidacyTimeoutMs, timeoutMs);

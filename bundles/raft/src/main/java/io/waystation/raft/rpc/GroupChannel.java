@@ -49,6 +49,7 @@ public final class GroupChannel implements ChannelListener, AutoCloseable {
 
     private final Executor workers;
     private final VoteGate gate;
+    private final SilenceAllowance allowance;
     private final RequestDispatcher requests;
     private final ScheduledExecutorService sweeper;
     private final Map<Long, Call> calls = new ConcurrentHashMap<>();
@@ -99,8 +100,9 @@ public final class GroupChannel implements ChannelListener, AutoCloseable {
             InvokeCallback callback,
             long startedNs,
             long timeoutMs) {
-        boolean isExpired() {
-            return System.nanoTime() - startedNs >= TimeUnit.MILLISECONDS.toNanos(timeoutMs);
+        boolean isExpired(int allowanceMs) {
+            return System.nanoTime() - startedNs
+                    >= TimeUnit.MILLISECONDS.toNanos(timeoutMs + allowanceMs);
         }
 
         String timeoutMessage() {
@@ -123,6 +125,16 @@ public final class GroupChannel implements ChannelListener, AutoCloseable {
         this.workers = workers;
         this.requests = new RequestDispatcher(workers, owner, gate);
         this.gate = gate;
+        // Only a broker group's log has an owner. The controller keeps its short timeouts: its
+        // elections move no master, and a failed slave blocks writes until it has a leader.
+        this.allowance =
+                new SilenceAllowance(
+                        () ->
+                                owner == null
+                                        ? 0
+                                        : transport.failureDetectionMs()
+                                                - NodeTransport.DEFAULT_FAILURE_DETECTION_MS,
+                        System::nanoTime);
         this.sweeper =
                 Executors.newSingleThreadScheduledExecutor(
                         task -> {
@@ -226,11 +238,17 @@ public final class GroupChannel implements ChannelListener, AutoCloseable {
         }
     }
 
+    /** Returns the time to add to a timeout for a silent peer. */
+    int allowanceMs() {
+        return allowance.ms();
+    }
+
     private void expireCalls() {
+        allowance.tick();
         try {
             calls.forEach(
                     (requestId, call) -> {
-                        if (call.isExpired()) {
+                        if (call.isExpired(allowanceMs())) {
                             complete(
                                     requestId,
                                     null,

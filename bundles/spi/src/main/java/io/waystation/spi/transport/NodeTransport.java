@@ -16,6 +16,8 @@ import java.util.Set;
  */
 @ProviderType
 public interface NodeTransport {
+    /** The default and minimum of {@link #failureDetectionMs}. */
+    int DEFAULT_FAILURE_DETECTION_MS = 500;
 
     NodeId self();
 
@@ -65,6 +67,15 @@ public interface NodeTransport {
      */
     default NodeClock clock() {
         return NodeClock.machine();
+    }
+
+    /**
+     * Returns {@code cluster.failureDetectionMs}: how long a master may be silent before it is
+     * replaced. It changes at run time, and is the default until the controller has responded, so
+     * safety must not depend on it. Non-blocking.
+     */
+    default int failureDetectionMs() {
+        return DEFAULT_FAILURE_DETECTION_MS;
     }
 
     /** Returns this node's TLS service. */

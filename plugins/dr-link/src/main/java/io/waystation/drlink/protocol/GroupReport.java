@@ -20,6 +20,7 @@ import java.util.List;
  * @param problem a description of the link's current failure, or empty if there is none
  * @param seeding the progress of the replica's current or last snapshot download
  * @param mode the mode of the link, if this replica is the primary site's master
+ * @param failureDetectionMs the {@code cluster.failureDetectionMs} of the replica's site
  */
 public record GroupReport(
         GroupName name,
@@ -30,4 +31,5 @@ public record GroupReport(
         long leaseLeftNs,
         String problem,
         SeedingProgress seeding,
-        ModeReport mode) {}
+        ModeReport mode,
+        int failureDetectionMs) {}

@@ -1,5 +1,7 @@
 package io.waystation.drlink.protocol;
 
+import static io.waystation.spi.transport.NodeTransport.DEFAULT_FAILURE_DETECTION_MS;
+
 import io.waystation.drlink.lease.Ballot;
 import io.waystation.drlink.lease.VoteStore;
 import io.waystation.drlink.net.PacketReader;
@@ -196,6 +198,10 @@ public final class LinkCodec {
                 .text(mode.phase().name())
                 .number(mode.required())
                 .text(mode.reason());
+        if (group.failureDetectionMs() != DEFAULT_FAILURE_DETECTION_MS) {
+            // A site below feature level 4 ignores the rest of the section.
+            out.number(group.failureDetectionMs());
+        }
     }
 
     private static GroupReport withAdded(GroupReport group, PacketReader in) {
@@ -222,7 +228,8 @@ public final class LinkCodec {
                 group.problem(),
                 new SeedingProgress(in.number(), in.number(), in.number()),
                 new ModeReport(
-                        in.flag(), in.constant(ModeReport.Phase.class), in.number(), in.text()));
+                        in.flag(), in.constant(ModeReport.Phase.class), in.number(), in.text()),
+                in.hasMore() ? in.integer() : DEFAULT_FAILURE_DETECTION_MS);
     }
 
     private static void putPromise(PacketWriter out, VoteStore.Promise promise) {
@@ -259,7 +266,8 @@ public final class LinkCodec {
                 in.number(),
                 in.text(),
                 SeedingProgress.NONE,
-                ModeReport.NONE);
+                ModeReport.NONE,
+                DEFAULT_FAILURE_DETECTION_MS);
     }
 
     private static void putStatus(PacketWriter out, SiteStatus status) {

@@ -8,8 +8,16 @@ import java.util.Deque;
  * long.
  */
 final class LagTracker {
+    /**
+     * The most that the time between two samples counts. A master that was paused has not read its
+     * slaves' acknowledgements yet, so the pause is not their lag.
+     */
+    private static final long STEP_NS_MAX = 200_000_000;
+
     private final Deque<Sample> samples = new ArrayDeque<>();
     private long lagMaxNs;
+    private long sampledNs;
+    private long runningNs;
     private long dueIndex;
     private long lastSampledIndex;
 
@@ -29,11 +37,13 @@ final class LagTracker {
      * determines how precisely lag is measured.
      */
     void sample(long nowNs, long lastIndex) {
+        runningNs += Math.clamp(nowNs - sampledNs, 0, STEP_NS_MAX);
+        sampledNs = nowNs;
         lastSampledIndex = lastIndex;
         if (samples.isEmpty() || samples.getLast().index() < lastIndex) {
-            samples.addLast(new Sample(nowNs, lastIndex));
+            samples.addLast(new Sample(runningNs, lastIndex));
         }
-        while (!samples.isEmpty() && nowNs - samples.getFirst().timeNs() >= lagMaxNs) {
+        while (!samples.isEmpty() && runningNs - samples.getFirst().timeNs() >= lagMaxNs) {
             dueIndex = samples.removeFirst().index();
         }
     }

@@ -39,6 +39,7 @@ public final class SimulatedController {
     private Predicate<ControllerCommand> isDropped = command -> false;
     private @Nullable NodeId leader;
     private boolean isVacant;
+    private VoterFaults faults = VoterFaults.NONE;
 
     /**
      * Creates a controller without voters.
@@ -98,6 +99,15 @@ public final class SimulatedController {
      */
     public void dropCommands(Predicate<ControllerCommand> filter) {
         isDropped = filter;
+    }
+
+    /** Gives all voters a deliberate bug. */
+    public void plant(VoterFaults planted) {
+        faults = planted;
+    }
+
+    VoterFaults faults() {
+        return faults;
     }
 
     /** Commits an operator's command immediately. */

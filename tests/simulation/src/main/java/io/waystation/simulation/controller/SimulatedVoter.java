@@ -36,6 +36,7 @@ final class SimulatedVoter implements VoterPorts, Membership {
     // record.
     private ControllerState state = ControllerState.EMPTY;
     private int applied;
+    private long leaseExtensionNs;
     private final Map<GroupName, Long> agreed = new TreeMap<>();
 
     /** The number of times that the voter's disk was wiped. */
@@ -75,6 +76,7 @@ final class SimulatedVoter implements VoterPorts, Membership {
         state = ControllerState.EMPTY;
         applied = 0;
         agreed.clear();
+        leaseExtensionNs = 0;
         incarnation++;
     }
 
@@ -115,7 +117,7 @@ final class SimulatedVoter implements VoterPorts, Membership {
 
     @Override
     public void send(NodeId to, Message message) {
-        controller.send(id, to, message);
+        controller.send(id, to, controller.faults().sent(message));
     }
 
     @Override
@@ -131,6 +133,16 @@ final class SimulatedVoter implements VoterPorts, Membership {
     @Override
     public void storeAgreements(Map<GroupName, Long> newlyAgreed) {
         agreed.putAll(newlyAgreed);
+    }
+
+    @Override
+    public void storeLeaseExtension(long extensionNs) {
+        leaseExtensionNs = extensionNs;
+    }
+
+    @Override
+    public long storedLeaseExtensionNs() {
+        return controller.faults().recovered(leaseExtensionNs);
     }
 
     @Override

@@ -146,6 +146,16 @@ class MasterTest {
     }
 
     @Test
+    void doesNotCountItsOwnPauseAsLag() {
+        ReplicaFixture master = activeMaster(new SyncStrategy(), GroupOptions.DEFAULT);
+        master.propose(TERM_3);
+        master.advanceMs(100);
+        master.pauseMs(1_500);
+        master.advanceMs(100);
+        assertEquals(List.of(), master.drainEvents());
+    }
+
+    @Test
     void removesLaggingSlaveFromInSyncSet() {
         ReplicaFixture master = activeMaster(new SyncStrategy(), GroupOptions.DEFAULT);
         master.propose(TERM_3);

@@ -68,6 +68,7 @@ final class ReplicaFixture implements Mastership, ReplicaListener {
     boolean holdsLease = true;
     Reach positionLimit = Reach.ANY;
     private final EventLoop loop = new EventLoop();
+    private final SimulatedEnvironment environment;
     private final SimulatedClock clock = new SimulatedClock(loop);
     private final BatchBuilder builder = new BatchBuilder(1024);
     private Consumer<GroupDecision> decisions = decision -> {};
@@ -85,8 +86,7 @@ final class ReplicaFixture implements Mastership, ReplicaListener {
         for (Term term : terms) {
             log.append(List.of(frame(log.bounds().lastIndex() + 1, term)), () -> {});
         }
-        SimulatedEnvironment environment =
-                new SimulatedEnvironment(loop, clock, new SplittableRandom(1));
+        environment = new SimulatedEnvironment(loop, clock, new SplittableRandom(1));
         replica =
                 strategy.open(
                         new ReplicaContext(
@@ -107,6 +107,12 @@ final class ReplicaFixture implements Mastership, ReplicaListener {
 
     static LogFrame frame(long index, Term term) {
         return new LogFrame(index, term, FrameKind.NO_OP, ByteBuffer.allocate(0));
+    }
+
+    /** Lets time pass while the replica's process does not run. */
+    void pauseMs(long ms) {
+        environment.freezeUntil(loop.nowNs() + ms * MS);
+        advanceMs(ms);
     }
 
     void advanceMs(long ms) {

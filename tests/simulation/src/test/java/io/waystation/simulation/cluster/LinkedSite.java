@@ -83,6 +83,8 @@ final class LinkedSite implements AutoCloseable {
      */
     volatile boolean isDiskStalled;
 
+    volatile int failureDetectionMs = NodeTransport.DEFAULT_FAILURE_DETECTION_MS;
+
     private final TwoSites sites;
     private final String strategy;
     private final MemoryNetwork network;
@@ -166,7 +168,9 @@ final class LinkedSite implements AutoCloseable {
                                 replicas,
                                 () -> Optional.of(nameServer.registry()),
                                 Optional::empty,
-                                () -> isDiskStalled)));
+                                () -> isDiskStalled,
+                                Optional::empty,
+                                () -> failureDetectionMs)));
     }
 
     void startBroker(NodeId node) {

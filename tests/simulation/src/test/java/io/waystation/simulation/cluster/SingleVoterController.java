@@ -9,6 +9,7 @@ import io.waystation.controller.PositionLimits;
 import io.waystation.controller.ReplaceConfiguration;
 import io.waystation.controller.election.ElectionPlanner;
 import io.waystation.controller.election.RecoveryWait;
+import io.waystation.controller.lease.LeaseExtension;
 import io.waystation.controller.lease.LeaseTimes;
 import io.waystation.controller.lease.MasterLease;
 import io.waystation.controller.lease.MasterLease.Moment;
@@ -67,7 +68,8 @@ final class SingleVoterController implements AutoCloseable {
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(
                     Thread.ofPlatform().daemon().name("one-voter").factory());
-    private final VoterPromises promises = new VoterPromises(TIMES, System.nanoTime(), Map.of());
+    private final VoterPromises promises =
+            new VoterPromises(new LeaseExtension(TIMES, 0, _ -> {}), System.nanoTime(), Map.of());
 
     /** The offset of the lease clock from {@link System#nanoTime}, in nanoseconds. */
     private final AtomicLong leaseClockOffsetNs = new AtomicLong();
@@ -529,7 +531,7 @@ final class SingleVoterController implements AutoCloseable {
             }
             if (lease != null
                     && promises.confirmHeartbeat(current, node, leaseTerm, leaseClockNs())) {
-                lease.confirm(heartbeatCount, SELF);
+                lease.confirm(heartbeatCount, SELF, 0);
             }
             if (current.version() > version) {
                 applyDecision(current.decision());

@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -77,6 +78,27 @@ class SiteTakeoverTest {
 
             RemotingCommand response = sites.b.trySend("promoted");
             assertEquals(ResponseCode.SUCCESS, response.code(), response.remark());
+        }
+    }
+
+    @Test
+    @Tag("full")
+    @Tag("dr")
+    void theMirrorWaitsForAnElectionAsLongAsThePrimarySiteNeeds() throws Exception {
+        try (TwoSites sites = new TwoSites(directory, "single", "single")) {
+            sites.a.failureDetectionMs = 10_000;
+            sites.addWitness();
+            sites.start();
+            sites.a.send("mirrored", 1);
+            sites.awaitMirrored();
+
+            // The site keeps responding, but stops renewing its lease, as it does without a master.
+            long startNs = System.nanoTime();
+            sites.a.isDiskStalled = true;
+            sites.await("the failover", () -> sites.b.status().obstacle().isEmpty());
+
+            Duration waited = Duration.ofNanos(System.nanoTime() - startNs);
+            assertTrue(waited.toSeconds() >= 19, waited::toString);
         }
     }
 

@@ -63,7 +63,7 @@ public final class GroupSettingsView extends LiveView<List<SettingState>> {
     }
 
     private SettingState ofSelection(SettingState option) {
-        List<String> selected = group.selection();
+        List<String> selected = isShared(option.declaration()) ? List.of() : group.selection();
         return new SettingState(
                 option.declaration(),
                 option.values().stream()
@@ -73,7 +73,7 @@ public final class GroupSettingsView extends LiveView<List<SettingState>> {
     }
 
     private void edit(SettingState row) {
-        new SettingsForm(this, group.text(), row, true)
+        new SettingsForm(this, isShared(row.declaration()) ? allGroups() : group.text(), row, true)
                 .open(grid.sectionOf(row), options -> preview(groups(row), options));
     }
 
@@ -89,7 +89,7 @@ public final class GroupSettingsView extends LiveView<List<SettingState>> {
                             .declaration();
             rows.add(
                     new ChangePreview.Row(
-                            GroupSettings.groupOf(change.key()),
+                            isShared(option) ? allGroups() : GroupSettings.groupOf(change.key()),
                             SettingTexts.label(option),
                             text(option, change.before()),
                             text(option, change.after())));
@@ -101,6 +101,14 @@ public final class GroupSettingsView extends LiveView<List<SettingState>> {
                             long unused =
                                     operator().configuration().change(plan.seenRevision(), changes);
                         });
+    }
+
+    private static boolean isShared(Declaration option) {
+        return GroupSettings.isShared(option.key());
+    }
+
+    private String allGroups() {
+        return getTranslation("configuration.all.group");
     }
 
     private static String text(Declaration option, String value) {

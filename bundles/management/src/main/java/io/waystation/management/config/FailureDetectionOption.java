@@ -1,0 +1,46 @@
+package io.waystation.management.config;
+
+import io.waystation.controller.Configuration;
+import io.waystation.controller.admin.ControllerView;
+import io.waystation.controller.admin.ReplicaView;
+import io.waystation.controller.options.ConfigurationCatalogue;
+import io.waystation.spi.settings.Setting;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Describes the state of {@code cluster.failureDetectionMs}, and the effects of changing it. */
+final class FailureDetectionOption {
+    private static final Setting OPTION = ConfigurationCatalogue.FAILURE_DETECTION;
+
+    private FailureDetectionOption() {}
+
+    /** Returns the desired value, and the one that each node with a replica reports. */
+    static ConfigurationState.Entry entry(ControllerView view) {
+        Map<String, String> actual = new TreeMap<>();
+        view.state().groups().values().stream()
+                .flatMap(group -> group.members().stream())
+                .forEach(node -> actual.put(node.value(), ""));
+        for (ReplicaView replica : view.replicas()) {
+            actual.put(
+                    replica.node().value(),
+                    replica.options().getOrDefault(OPTION.key(), OPTION.defaultText()));
+        }
+        return new ConfigurationState.Entry(
+                OPTION.key(),
+                view.state().configuration().values().getOrDefault(OPTION.key(), ""),
+                actual,
+                OPTION.type().range(),
+                OPTION.description());
+    }
+
+    static List<String> effects(Configuration now, Configuration next) {
+        if (next.failureDetectionMs() == now.failureDetectionMs()) {
+            return List.of();
+        }
+        return List.of(
+                "A silent master is replaced after %s ms instead of %s ms; until then its group serves no sends"
+                        .formatted(next.failureDetectionMs(), now.failureDetectionMs()));
+    }
+}
