@@ -58,10 +58,15 @@ public final class RestartScreen {
      * @param path the page to load after the restart, relative to the console's root
      */
     public static void restartNode(ConsoleView view, String path) {
+        restartNode(view, path, false);
+    }
+
+    /** Like {@link #restartNode(ConsoleView, String)}; {@code now} skips the wait for clients. */
+    public static void restartNode(ConsoleView view, String path, boolean now) {
         Operator operator = view.operator();
         String node = CurrentUser.management().nodeId();
         CurrentUser.setResumeCookie();
-        show(view, path, () -> view.attempt(() -> operator.nodes().restart(node)));
+        show(view, path, () -> view.attempt(() -> operator.nodes().restart(node, now)));
     }
 
     /**

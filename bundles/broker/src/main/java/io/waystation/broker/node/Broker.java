@@ -76,6 +76,7 @@ public final class Broker implements AutoCloseable {
     private final @Nullable ReplicaResources home;
 
     private final MastershipHandOver handOver;
+    private final StaleRoutes staleRoutes;
     private final DamageAlarm damageAlarm;
     private volatile @Nullable RequestHandler requests;
     private volatile boolean isStopping;
@@ -147,6 +148,7 @@ public final class Broker implements AutoCloseable {
                             ? null
                             : new ReplicaResources(options, node, engine, store);
             handOver = new MastershipHandOver(engine.replica(), engine.setup(), clock, home);
+            staleRoutes = new StaleRoutes(options.group(), node, port, engine.replica());
             damageAlarm = new DamageAlarm(options.node(), store, engine.alarms(), home == null);
             damageAlarm.update();
             strategies =
@@ -252,7 +254,17 @@ public final class Broker implements AutoCloseable {
      * sends are accepted by either the old or the new master.
      */
     public void beginHandOver() {
+        staleRoutes.observe();
         handOver.begin();
+    }
+
+    /** Waits a few seconds at most for the handover that {@link #beginHandOver} started. */
+    void finishHandOver() {
+        handOver.finish();
+    }
+
+    StaleRoutes staleRoutes() {
+        return staleRoutes;
     }
 
     GroupEngine engine() {
@@ -380,6 +392,7 @@ public final class Broker implements AutoCloseable {
 
     private void tick() {
         services.refreshZones();
+        staleRoutes.observe();
         damageAlarm.update();
         timers.schedule(TICK_NS, this::tick);
     }

@@ -43,6 +43,8 @@ import org.slf4j.event.Level;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -73,6 +75,7 @@ public final class BrokerComponent {
     private final Scrubber scrubber;
     private final BundleContext context;
     private final ServiceRegistration<GroupBackups> backups;
+    private final ServiceRegistration<?> handOver;
     private final ServiceRegistration<SiteGroups> sites;
     private final SiteConfigurations.Subscription siteChanges;
     private final NodeQuarantine quarantine;
@@ -170,6 +173,12 @@ public final class BrokerComponent {
                         GroupBackups.class,
                         new HostedBackups(groups, protection.backup_dutyPercent()),
                         null);
+        Supplier<LongSupplier> prepareStop = groups::prepareStop;
+        handOver =
+                context.registerService(
+                        Supplier.class,
+                        prepareStop,
+                        FrameworkUtil.asDictionary(Map.of("waystation.stop", "hand-over")));
         quarantine = new NodeQuarantine(groups.directory(), stores, node.environment());
         quarantines = context.registerService(GroupQuarantines.class, quarantine, null);
         quarantineAlarm = context.registerService(NodeAlarmSource.class, quarantine, null);
@@ -259,6 +268,7 @@ public final class BrokerComponent {
         sites.unregister();
         connections.unregister();
         backups.unregister();
+        handOver.unregister();
         quarantines.unregister();
         quarantineAlarm.unregister();
         quarantine.close();

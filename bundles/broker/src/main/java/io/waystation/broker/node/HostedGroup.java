@@ -200,6 +200,12 @@ public final class HostedGroup implements AutoCloseable {
         }
     }
 
+    /** Returns how long clients still need the port; see {@link StaleRoutes#remainingNs}. */
+    long clientWaitNs() {
+        Broker current = broker;
+        return current == null ? 0 : current.staleRoutes().remainingNs();
+    }
+
     /** Returns whether a broker is open and uses the given strategy. */
     boolean uses(ReplicationStrategy strategy) {
         Broker current = broker();

@@ -35,6 +35,9 @@ final class MastershipHandOver {
     /** The handover in progress, or null if there is none. */
     private volatile @Nullable Attempt attempt;
 
+    /** The monotonic time before which no further handover is attempted. */
+    private volatile long retryNs;
+
     /**
      * A mastership handover in progress.
      *
@@ -52,6 +55,7 @@ final class MastershipHandOver {
         this.setup = setup;
         this.clock = clock;
         this.home = home;
+        retryNs = clock.monotonicNs();
     }
 
     /**
@@ -61,6 +65,7 @@ final class MastershipHandOver {
     void begin() {
         if (home == null
                 || attempt != null
+                || clock.monotonicNs() - retryNs < 0
                 || replica.status().role() != GroupStatus.Role.MASTER
                 || replica.status().inSync().size() < 2) {
             return;
@@ -71,7 +76,10 @@ final class MastershipHandOver {
         }
     }
 
-    /** Starts a handover unless one is in progress, and waits for it for a few seconds at most. */
+    /**
+     * Starts a handover unless one is in progress, and waits for it for a few seconds at most. A
+     * failed one is not repeated at once, because each step of a shutdown calls this method.
+     */
     void finish() {
         begin();
         Attempt current = attempt;
@@ -82,6 +90,7 @@ final class MastershipHandOver {
             LOG.info("Group {} was handed over", setup.group());
         } else {
             LOG.warn("Group {} was not handed over; an election follows", setup.group());
+            retryNs = clock.monotonicNs() + TIMEOUT_NS;
         }
         attempt = null;
     }

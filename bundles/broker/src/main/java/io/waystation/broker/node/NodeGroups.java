@@ -30,6 +30,8 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /**
  * Opens and closes this node's replicas according to its settings and the controller's placements.
@@ -201,6 +203,19 @@ final class NodeGroups implements AutoCloseable {
         all().forEach(group -> group.detach(removed));
     }
 
+    /**
+     * Hands over all groups before their ports close, which blocks for a few seconds at most.
+     *
+     * @return supplies the nanoseconds for which clients still need the ports
+     */
+    LongSupplier prepareStop() {
+        List<Broker> brokers =
+                all().stream().flatMap(group -> Stream.ofNullable(group.broker())).toList();
+        brokers.forEach(Broker::beginHandOver);
+        brokers.forEach(Broker::finishHandOver);
+        return () -> all().stream().mapToLong(HostedGroup::clientWaitNs).max().orElse(0);
+    }
+
     private void open(BrokerOptions options) {
         GroupName name = options.group();
         HostedGroup group = new HostedGroup(options, node, endpoint -> ready(name, endpoint));
@@ -242,9 +257,14 @@ final class NodeGroups implements AutoCloseable {
             removalNotices.remove(group);
         } else if (isMember) {
             join(assignment);
-        } else if (confirmRemoval(group)) {
+        } else if (confirmRemoval(group) && !isNeededByClients(group)) {
             leave(assignment);
         }
+    }
+
+    private boolean isNeededByClients(GroupName group) {
+        HostedGroup hosted = groups.get(group);
+        return hosted != null && hosted.clientWaitNs() > 0;
     }
 
     private boolean confirmRemoval(GroupName group) {

@@ -127,6 +127,15 @@ record ClusterNode(
         return Files.exists(inData) ? inData : home.resolve("etc").resolve("client-keys");
     }
 
+    /** Makes the running node's next stop like {@code waystation stop --now}. */
+    void skipClientWait() {
+        try {
+            Files.write(home.resolve("data").resolve("node.stop-now"), new byte[0]);
+        } catch (IOException e) {
+            // A node with a full or missing disk must still stop, if only after its wait.
+        }
+    }
+
     /** Returns the file that receives the node's standard output and error. */
     Path output() {
         return home.resolve("log").resolve("output.log");

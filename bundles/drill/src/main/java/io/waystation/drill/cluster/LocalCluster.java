@@ -37,7 +37,7 @@ import java.util.function.Predicate;
  */
 public final class LocalCluster implements AutoCloseable {
 
-    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(40);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(80);
 
     /**
      * The timeout for a killed process to exit. A process that is blocked on a slow disk exits only
@@ -366,16 +366,21 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
-    /** Stops a node with SIGTERM, and sends SIGKILL if it has not exited after 40 s. */
+    /** Stops a node with SIGTERM, and sends SIGKILL if it has not exited after 80 s. */
     public void stop(String name) {
         try (ClusterLock lock = new ClusterLock(directory)) {
             terminate(List.of(file.node(name)));
         }
     }
 
-    /** Stops all nodes with SIGTERM, and sends SIGKILL to any that have not exited after 40 s. */
+    /**
+     * Stops all nodes like {@link #stop(String)}. No successor remains, so none waits for clients.
+     */
     public void stop() {
         try (ClusterLock lock = new ClusterLock(directory)) {
+            file.nodes().stream()
+                    .filter(ClusterNode::isRunning)
+                    .forEach(ClusterNode::skipClientWait);
             terminate(file.nodes());
         }
     }

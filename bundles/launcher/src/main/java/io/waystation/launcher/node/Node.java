@@ -31,6 +31,7 @@ import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -46,8 +47,8 @@ import java.util.function.LongFunction;
 public final class Node {
 
     /**
-     * The shutdown timeout, configurable through a system property in etc/jvm.options. {@code
-     * waystation stop} waits longer than the default.
+     * The shutdown timeout, which starts after the wait for clients. It is configurable through a
+     * system property in etc/jvm.options. {@code waystation stop} waits longer than the default.
      */
     static final Duration STOP_TIMEOUT =
             Duration.ofSeconds(Integer.getInteger("waystation.stop.limit", 20));
@@ -187,6 +188,8 @@ public final class Node {
         byte[] started = editor.content();
         HomeServices.register(
                 current.context(), Runnable.class, () -> restartWithFallback(started), "restart");
+        HomeServices.register(
+                current.context(), Runnable.class, current.clientWait()::skip, "skip-wait");
         new HomeServices(guard, publisher::pluginValues).register(current.context());
         Set<Role> roles = rolesToRun(current.installedRoles());
         Ports.check(settings, roles);
@@ -215,6 +218,7 @@ public final class Node {
         if (!stopping) {
             stopping = true;
             LOG.error("{}", reason);
+            Objects.requireNonNull(container).clientWait().skip();
             // A join token lists only the names that were in use when it was created, so a node
             // can join under the name of a newer member.
             String cause =
@@ -345,10 +349,13 @@ public final class Node {
         }
         stopped = true;
         try {
-            Logging.beginShutdown();
             LOG.info("Stopping");
             writeState(state.with(NodeState.Phase.STOPPING, state.roles()));
             Container current = container;
+            if (current != null) {
+                current.clientWait().run();
+            }
+            Logging.beginShutdown();
             if (current != null && !current.stop(STOP_TIMEOUT)) {
                 LOG.error(
                         "Shutdown timed out after {} s, exiting: {}",

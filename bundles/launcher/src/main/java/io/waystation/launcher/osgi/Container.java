@@ -5,6 +5,7 @@ import io.waystation.launcher.home.Home;
 import io.waystation.launcher.home.Installation;
 import io.waystation.launcher.home.Role;
 import io.waystation.launcher.home.StartException;
+import io.waystation.launcher.home.StopFiles;
 import io.waystation.launcher.host.FileErrors;
 import io.waystation.launcher.host.NativeLibraries;
 import io.waystation.spi.settings.SettingText;
@@ -51,10 +52,12 @@ public final class Container {
     private final StartErrors errors = new StartErrors();
     private final List<Bundle> installed = new ArrayList<>();
     private final Replacements replacements;
+    private final ClientWait clientWait;
 
-    private Container(Framework framework) {
+    private Container(Framework framework, Home home) {
         this.framework = framework;
-        replacements = new Replacements(framework);
+        clientWait = new ClientWait(framework, new StopFiles(home));
+        replacements = new Replacements(framework, clientWait);
     }
 
     /**
@@ -71,7 +74,8 @@ public final class Container {
         Container container =
                 new Container(
                         new FrameworkFactory()
-                                .newFramework(FrameworkProperties.of(installation, home, build)));
+                                .newFramework(FrameworkProperties.of(installation, home, build)),
+                        home);
         try {
             container.framework.init(container.errors);
             BundleContext context = container.framework.getBundleContext();
@@ -121,6 +125,11 @@ public final class Container {
 
     public BundleContext context() {
         return framework.getBundleContext();
+    }
+
+    /** Returns the step that precedes {@link #stop} in a planned stop. */
+    public ClientWait clientWait() {
+        return clientWait;
     }
 
     /** Returns the roles that the installed bundles provide. */

@@ -43,6 +43,7 @@ final class Replacements {
     private final Map<String, Bundle> builtIn = new HashMap<>();
 
     private final Framework framework;
+    private final ClientWait clientWait;
     private final Map<Bundle, Source> sources = new HashMap<>();
 
     /**
@@ -56,7 +57,8 @@ final class Replacements {
      */
     private record Source(Path jar, FileTime time) {}
 
-    Replacements(Framework framework) {
+    Replacements(Framework framework, ClientWait clientWait) {
+        this.clientWait = clientWait;
         this.framework = framework;
     }
 
@@ -152,6 +154,7 @@ final class Replacements {
      * @return whether the updated bundle resolves
      */
     private boolean update(Bundle bundle, @Nullable InputStream content) {
+        clientWait.run();
         try {
             bundle.update(content);
             bundle.start(Bundle.START_ACTIVATION_POLICY);

@@ -11,6 +11,7 @@ import java.util.List;
  * @param address the {@code host:port} for traffic between nodes; empty on a standalone node
  * @param version the node's software version; empty if unknown
  * @param startedMs the node's start time in epoch milliseconds; 0 if unknown
+ * @param stopsInSeconds how long a stopping node still forwards for its clients; otherwise 0
  * @param voter whether the node is a controller voter
  * @param leader whether the node is the controller leader
  * @param drained whether the node is excluded from being a master
@@ -25,6 +26,7 @@ public record Node(
         State state,
         String version,
         long startedMs,
+        long stopsInSeconds,
         boolean voter,
         boolean leader,
         boolean drained,

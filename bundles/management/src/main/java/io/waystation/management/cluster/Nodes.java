@@ -232,19 +232,28 @@ public final class Nodes {
     }
 
     /**
-     * Triggers a node's restart within a second. The node hands over its groups, stops and starts
-     * again automatically.
+     * Triggers a node's restart within a second. The node hands over its groups, forwards until its
+     * clients have refreshed their routes, stops and starts again automatically.
      *
      * @throws ManagementException NOT_FOUND if there is no such node, FAILED if it is unreachable
      */
     public void restart(String node) {
+        restart(node, false);
+    }
+
+    /** Like {@link #restart(String)}; with {@code now}, the node does not wait for its clients. */
+    public void restart(String node, boolean now) {
         check(node);
         context.change(
                 RESTART_NODE,
-                new Change(node, "", ""),
+                new Change(node, "", now ? "without waiting for clients" : ""),
                 () -> {
                     restarts.checkStartable(node);
-                    restarts.restart(node, context.user());
+                    if (now) {
+                        restarts.restartNow(node, context.user());
+                    } else {
+                        restarts.restart(node, context.user());
+                    }
                 });
     }
 
@@ -293,6 +302,7 @@ public final class Nodes {
                 isSelf || leads ? State.UP : state(id, replicas),
                 isSelf ? self.version() : registered != null ? registered.version() : "",
                 restarts.startedMs(id),
+                restarts.stopsInSeconds(id),
                 view != null && view.state().voters().nodes().contains(new NodeId(id)),
                 leads,
                 isDrained(view, id),

@@ -1,5 +1,6 @@
 package io.waystation.management.cluster;
 
+import io.waystation.management.Default;
 import io.waystation.management.Endpoint;
 
 import java.util.ArrayList;
@@ -84,8 +85,8 @@ public record NodesApi(Nodes nodes, Zones zones) {
             action = "RESTART_NODE",
             summary = "Starts a restart; the node's 'startedMs' changes when it is back",
             lenient = true)
-    void restart(String name) {
-        nodes.restart(name);
+    void restart(String name, @Default("false") boolean now) {
+        nodes.restart(name, now);
     }
 
     @Endpoint(

@@ -15,8 +15,10 @@ import io.waystation.spi.transport.NodeTransport;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceReference;
+import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
@@ -32,6 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 
 /**
  * Restarts nodes. A remote node is restarted by sending a message to its coordinator. Coordinators
@@ -48,9 +51,6 @@ public final class RestartCoordinator implements ChannelListener {
     private static final Logger LOG = LoggerFactory.getLogger(RestartCoordinator.class);
     private static final String CHANNEL = "restart";
 
-    /** The OSGi service filter that selects the launcher's hook for restarting the node. */
-    private static final String RESTART = "(waystation.node=restart)";
-
     /**
      * Delays the local restart, so that the caller receives a response before the console stops.
      */
@@ -60,7 +60,12 @@ public final class RestartCoordinator implements ChannelListener {
             new NodeCall<>("node.startProblem", String.class, String.class, Duration.ofSeconds(5))
                     .readOnly();
 
+    private static final NodeCall<String, String> SKIP_WAIT =
+            new NodeCall<>("node.skipWait", String.class, String.class, Duration.ofSeconds(5));
+
     private final BundleContext context;
+    private final StopCountdowns countdowns;
+    private final ServiceRegistration<LongConsumer> countdownListener;
     private final NodeCalls calls;
     private final NodeTransport transport;
     private final Map<NodeId, Long> startedMs = new ConcurrentHashMap<>();
@@ -74,6 +79,19 @@ public final class RestartCoordinator implements ChannelListener {
         this.calls = calls;
         this.context = context;
         this.transport = transport;
+        calls.serve(
+                SKIP_WAIT,
+                _ -> {
+                    runInLauncher("skip-wait");
+                    return "";
+                });
+        countdowns = new StopCountdowns(transport, calls);
+        LongConsumer announce = countdowns::announce;
+        countdownListener =
+                context.registerService(
+                        LongConsumer.class,
+                        announce,
+                        FrameworkUtil.asDictionary(Map.of("waystation.stop", "countdown")));
         startedMs.put(transport.self(), ManagementFactory.getRuntimeMXBean().getStartTime());
         channel = transport.open(CHANNEL, this);
         transport.nodes().forEach(this::connected);
@@ -98,6 +116,22 @@ public final class RestartCoordinator implements ChannelListener {
             throw new ManagementException(
                     Reason.FAILED, "There is no connection to node " + node + " now");
         }
+    }
+
+    /** Like {@link #restart(String, String)}, but the node does not wait for its clients. */
+    public void restartNow(String node, String who) {
+        restart(node, who);
+        try {
+            String unused = calls.call(node, SKIP_WAIT, "");
+        } catch (ManagementException e) {
+            // The node may already have stopped, or runs an earlier release, which never waits.
+            LOG.info("Node {} did not confirm that it skips its wait: {}", node, e.getMessage());
+        }
+    }
+
+    /** Returns for how many seconds a stopping node still waits for its clients, or 0. */
+    public long stopsInSeconds(String node) {
+        return countdowns.remainingSeconds(node);
     }
 
     /**
@@ -130,9 +164,14 @@ public final class RestartCoordinator implements ChannelListener {
     }
 
     private void restart() {
+        runInLauncher("restart");
+    }
+
+    private void runInLauncher(String service) {
         try {
             for (ServiceReference<Runnable> offered :
-                    context.getServiceReferences(Runnable.class, RESTART)) {
+                    context.getServiceReferences(
+                            Runnable.class, "(waystation.node=" + service + ")")) {
                 context.getService(offered).run();
             }
         } catch (InvalidSyntaxException e) {
@@ -168,6 +207,7 @@ public final class RestartCoordinator implements ChannelListener {
 
     @Deactivate
     public void close() {
+        countdownListener.unregister();
         NodeChannel open = channel;
         if (open != null) {
             open.close();

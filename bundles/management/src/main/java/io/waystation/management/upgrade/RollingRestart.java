@@ -5,21 +5,26 @@ import io.waystation.management.ManagementException.Reason;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 
 /**
  * Restarts nodes one at a time, and starts each restart only while the whole cluster is healthy.
  *
  * @param observer returns the current state of the cluster, or throws a {@link ManagementException}
  * @param restart requests a node's restart
+ * @param stopsInSeconds returns how long a node still waits for its clients
  * @param report receives a description of each step
  * @param allowDowntime whether a restart may interrupt the service
  */
 record RollingRestart(
         Supplier<RollingPlan> observer,
         Consumer<String> restart,
+        ToLongFunction<String> stopsInSeconds,
         Consumer<String> report,
         Duration pollInterval,
         Duration timeout,
@@ -51,6 +56,7 @@ record RollingRestart(
                 nodes,
                 await(
                         now -> String.join(" ", now.problems()),
+                        () -> false,
                         "The restart stopped, because the cluster did not recover"));
     }
 
@@ -112,19 +118,42 @@ record RollingRestart(
     }
 
     private RollingPlan awaitRecovery(NodeRelease before) throws InterruptedException {
+        AtomicBoolean wasWaiting = new AtomicBoolean();
         return await(
                 now -> problem(now, before),
+                () -> {
+                    boolean isWaiting = stopsInSeconds.applyAsLong(before.node()) > 0;
+                    if (wasWaiting.getAndSet(isWaiting) != isWaiting) {
+                        report.accept(
+                                "Node "
+                                        + before.node()
+                                        + (isWaiting
+                                                ? " is forwarding for up to 35 s, until clients"
+                                                        + " have refreshed their routes"
+                                                : " is restarting"));
+                    }
+                    return isWaiting;
+                },
                 "The %s stopped at node %s, which did not recover"
                         .formatted(before.isOutdated() ? "upgrade" : "restart", before.node()));
     }
 
-    private RollingPlan await(Function<RollingPlan, String> problemOf, String failure)
+    /** Waits for a healthy cluster. The timeout starts when no node waits for its clients. */
+    private RollingPlan await(
+            Function<RollingPlan, String> problemOf,
+            BooleanSupplier waitsForClients,
+            String failure)
             throws InterruptedException {
         long startNs = System.nanoTime();
         int healthy = 0;
         String problem;
+        boolean isWaiting;
         do {
             Thread.sleep(pollInterval);
+            isWaiting = waitsForClients.getAsBoolean();
+            if (isWaiting) {
+                startNs = System.nanoTime();
+            }
             try {
                 RollingPlan now = observer.get();
                 problem = problemOf.apply(now);
@@ -136,7 +165,7 @@ record RollingRestart(
                 problem = String.valueOf(e.getMessage());
                 healthy = 0;
             }
-        } while (healthy > 0 || System.nanoTime() - startNs < timeout.toNanos());
+        } while (isWaiting || healthy > 0 || System.nanoTime() - startNs < timeout.toNanos());
         throw new ManagementException(
                 Reason.FAILED,
                 "%s within %d s. %s".formatted(failure, timeout.toSeconds(), problem));

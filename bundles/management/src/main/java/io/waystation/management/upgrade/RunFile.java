@@ -21,6 +21,9 @@ import java.util.Optional;
 record RunFile(Path path) {
     private static final Logger LOG = LoggerFactory.getLogger(RunFile.class);
 
+    /** How long a node may take to stop, including its wait for clients. */
+    private static final long STOP_S_MAX = 60;
+
     /**
      * An unfinished rolling restart.
      *
@@ -42,7 +45,8 @@ record RunFile(Path path) {
          * node returns after hours.
          */
         boolean isExpired(long nowMs) {
-            return Math.abs(nowMs - stepMs) / 1000 > 2 * timeoutSeconds;
+            return Math.abs(nowMs - stepMs) / 1000
+                    > timeoutSeconds + Math.max(timeoutSeconds, STOP_S_MAX);
         }
     }
 

@@ -201,6 +201,7 @@ public final class UpgradeCoordinator implements AutoCloseable {
                 new RollingRestart(
                         () -> plan(layouts.get(), Selection.ALL),
                         node -> restart(node, run),
+                        restarts::stopsInSeconds,
                         step -> report(Phase.RUNNING, step),
                         POLL_INTERVAL,
                         Duration.ofSeconds(run.timeoutSeconds()),

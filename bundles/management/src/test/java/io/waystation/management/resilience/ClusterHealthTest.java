@@ -50,6 +50,7 @@ final class ClusterHealthTest {
                                                 Node.State.UP,
                                                 "",
                                                 0,
+                                                0,
                                                 true,
                                                 false,
                                                 false,

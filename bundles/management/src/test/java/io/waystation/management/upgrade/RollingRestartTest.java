@@ -15,6 +15,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.ToLongFunction;
 
 class RollingRestartTest {
     private static final List<String> NODES = List.of("n1", "n2", "n3");
@@ -74,7 +76,13 @@ class RollingRestartTest {
 
     private void upgrade() throws InterruptedException {
         new RollingRestart(
-                        this::observe, restarted::add, _ -> {}, Duration.ZERO, Duration.ZERO, false)
+                        this::observe,
+                        restarted::add,
+                        _ -> 0,
+                        _ -> {},
+                        Duration.ZERO,
+                        Duration.ZERO,
+                        false)
                 .run(observe());
     }
 
@@ -99,6 +107,36 @@ class RollingRestartTest {
     }
 
     @Test
+    void reportsAWaitForClientsAndDoesNotCountItTowardsTheTimeout() throws Exception {
+        restarted.addAll(List.of("n2", "n3"));
+        List<String> steps = new ArrayList<>();
+        AtomicInteger polls = new AtomicInteger(60);
+        ToLongFunction<String> countdown =
+                node -> {
+                    if (polls.decrementAndGet() == 0) {
+                        restarted.add(node);
+                    }
+                    return Math.max(0, polls.get());
+                };
+        new RollingRestart(
+                        this::observe,
+                        _ -> {},
+                        countdown,
+                        steps::add,
+                        Duration.ZERO,
+                        Duration.ZERO,
+                        false)
+                .run(observe());
+        assertEquals(
+                List.of(
+                        "Restarting node n1 (1 of 1)",
+                        "Node n1 is forwarding for up to 35 s, until clients have refreshed their"
+                                + " routes",
+                        "Node n1 is restarting"),
+                steps);
+    }
+
+    @Test
     void applyingSettingsDoesNotUpgradeANode() {
         restarted.addAll(List.of("n1", "n2"));
         assertEquals(
@@ -115,6 +153,7 @@ class RollingRestartTest {
                 new RollingRestart(
                         this::observe,
                         restarted::add,
+                        _ -> 0,
                         _ -> {},
                         Duration.ZERO,
                         Duration.ZERO,
@@ -134,6 +173,7 @@ class RollingRestartTest {
                 new RollingRestart(
                         this::observe,
                         restarted::add,
+                        _ -> 0,
                         _ -> {},
                         Duration.ZERO,
                         Duration.ZERO,

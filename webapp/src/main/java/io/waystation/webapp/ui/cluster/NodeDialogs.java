@@ -1,5 +1,6 @@
 package io.waystation.webapp.ui.cluster;
 
+import com.vaadin.flow.component.checkbox.Checkbox;
 import com.vaadin.flow.component.html.Div;
 import com.vaadin.flow.component.html.Paragraph;
 
@@ -106,9 +107,13 @@ record NodeDialogs(ConsoleView view) {
     }
 
     void restart(Node node) {
+        Checkbox now = new Checkbox(view.getTranslation("nodes.restartNow"));
+        now.setId("now");
         new Form(view, view.getTranslation("nodes.restart", node.id()))
-                .with(preview(view.getTranslation("nodes.restartHelp", node.id()), effects(node)))
-                .open("button.restart", () -> restartNow(node));
+                .with(
+                        preview(view.getTranslation("nodes.restartHelp", node.id()), effects(node)),
+                        now)
+                .open("button.restart", () -> beginRestart(node, now.getValue()));
     }
 
     /**
@@ -133,11 +138,11 @@ record NodeDialogs(ConsoleView view) {
         }
     }
 
-    private void restartNow(Node node) {
+    private void beginRestart(Node node, boolean now) {
         if (node.id().equals(CurrentUser.management().nodeId())) {
-            RestartScreen.restartNode(view, "nodes");
+            RestartScreen.restartNode(view, "nodes", now);
         } else {
-            view.operator().nodes().restart(node.id());
+            view.operator().nodes().restart(node.id(), now);
             view.showInfo(view.getTranslation("nodes.restarts", node.id()));
         }
     }

@@ -184,6 +184,10 @@ public final class NodesView extends LiveView<NodesView.Data> {
             state = getTranslation("node.leaving", state);
             status = status == Status.OK ? Status.WARNING : status;
         }
+        if (node.stopsInSeconds() > 0) {
+            state = getTranslation("node.stopping", node.stopsInSeconds());
+            status = Status.WARNING;
+        }
         Span badge = status.badge(state);
         badge.setId("state-" + node.id());
         return badge;

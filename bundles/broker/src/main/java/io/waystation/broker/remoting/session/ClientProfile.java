@@ -72,6 +72,11 @@ public record ClientProfile(
         }
     }
 
+    /** Returns whether the client learns of a new master only when it next polls a name server. */
+    public boolean pollsRoutes() {
+        return !version.isEmpty() && !version.startsWith("Waystation");
+    }
+
     /** Nodes send no heartbeats, and may have connected before their client user was created. */
     private boolean isNewlySignedByNode(RemotingCommand request) {
         return user.isEmpty()

@@ -5,8 +5,10 @@ import io.waystation.launcher.cli.Json;
 import io.waystation.launcher.home.ExitCode;
 import io.waystation.launcher.home.Home;
 import io.waystation.launcher.home.NodeLock;
+import io.waystation.launcher.home.StopFiles;
 import io.waystation.launcher.node.HealthFile;
 import io.waystation.launcher.node.NodeState;
+import io.waystation.launcher.osgi.ClientWait;
 
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +52,10 @@ public final class StatusCommand implements Callable<Integer> {
                     "state",
                     state.map(NodeState::phase).map(StatusCommand::label).orElse("starting"));
             state.ifPresent(known -> describe(known, fields));
+            long waitSeconds = new StopFiles(home).remainingSeconds();
+            if (waitSeconds > 0) {
+                fields.put("waiting", ClientWait.describe(waitSeconds));
+            }
             String problem = HealthFile.read(home);
             if (!problem.isEmpty()) {
                 fields.replace("state", "ready", "degraded");

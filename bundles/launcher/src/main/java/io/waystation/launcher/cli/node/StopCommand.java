@@ -6,7 +6,10 @@ import io.waystation.launcher.home.ExitCode;
 import io.waystation.launcher.home.Home;
 import io.waystation.launcher.home.NodeLock;
 import io.waystation.launcher.home.StartException;
+import io.waystation.launcher.home.StopFiles;
+import io.waystation.launcher.host.FileErrors;
 import io.waystation.launcher.node.NodeState;
+import io.waystation.launcher.osgi.ClientWait;
 
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +18,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
@@ -24,18 +28,30 @@ import java.util.concurrent.locks.LockSupport;
         name = "stop",
         description = {
             "Stops the local node (SIGTERM) and waits until it has exited.",
+            "A former master first forwards for up to 35 s, until RocketMQ's clients have refreshed"
+                    + " their routes.",
             "Also succeeds if the node is not running."
         })
 public final class StopCommand implements Callable<Integer> {
+
+    /** The part of the timeout that is kept for the shutdown itself. */
+    private static final long SHUTDOWN_NS = Duration.ofSeconds(20).toNanos();
 
     @Spec private @Nullable CommandSpec spec;
 
     @Option(
             names = "--timeout",
             paramLabel = "SECONDS",
-            defaultValue = "30",
-            description = "How long to wait for the node to exit (${DEFAULT-VALUE}).")
+            defaultValue = "70",
+            description =
+                    "How long to wait for the node to exit (${DEFAULT-VALUE}). Its wait for clients"
+                            + " ends 20 s earlier.")
     private int timeoutSeconds;
+
+    @Option(
+            names = "--now",
+            description = "Does not wait for clients, or ends that wait. Their sends can fail.")
+    private boolean isNow;
 
     @Override
     public Integer call() throws Exception {
@@ -58,7 +74,20 @@ public final class StopCommand implements Callable<Integer> {
                                                         + " does not identify its process: try"
                                                         + " again, or find it with ps"));
         node.destroy();
+        StopFiles files = new StopFiles(home);
+        boolean isShown = false;
+        boolean isSkipped = false;
         while (NodeLock.isHeld(home)) {
+            if (!isSkipped && (isNow || deadlineNs - System.nanoTime() <= SHUTDOWN_NS)) {
+                isSkipped = true;
+                skipWait(files);
+            }
+            long waitSeconds = isShown || isSkipped ? 0 : files.remainingSeconds();
+            if (waitSeconds > 0) {
+                isShown = true;
+                System.err.println(ClientWait.describe(waitSeconds) + "; --now skips this");
+            }
+
             if (System.nanoTime() - deadlineNs >= 0) {
                 throw new StartException(
                         "The node (pid "
@@ -72,5 +101,14 @@ public final class StopCommand implements Callable<Integer> {
         }
         System.out.println("Stopped (pid " + node.pid() + ")");
         return ExitCode.OK;
+    }
+
+    private static void skipWait(StopFiles files) {
+        try {
+            files.requestSkip();
+        } catch (IOException e) {
+            System.err.println(
+                    "Warning: the node may still wait for clients: " + FileErrors.describe(e));
+        }
     }
 }

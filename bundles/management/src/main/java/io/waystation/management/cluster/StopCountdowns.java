@@ -1,0 +1,65 @@
+package io.waystation.management.cluster;
+
+import io.waystation.management.ManagementException;
+import io.waystation.management.rpc.NodeCall;
+import io.waystation.management.rpc.NodeCalls;
+import io.waystation.spi.NodeId;
+import io.waystation.spi.transport.NodeTransport;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Tells all nodes how long a stopping node still waits for its clients. Thread-safe; never blocks.
+ */
+final class StopCountdowns {
+    private static final Logger LOG = LoggerFactory.getLogger(StopCountdowns.class);
+    private static final NodeCall<Countdown, String> ANNOUNCE =
+            new NodeCall<>("node.countdown", Countdown.class, String.class, Duration.ofSeconds(1));
+
+    /** A waiting node announces every second, so its silence means that the wait has ended. */
+    private static final long VALID_NS = TimeUnit.SECONDS.toNanos(3);
+
+    private final NodeTransport transport;
+    private final NodeCalls calls;
+    private final Map<String, Received> latest = new ConcurrentHashMap<>();
+
+    record Countdown(String node, long seconds) {}
+
+    private record Received(long seconds, long timeNs) {}
+
+    StopCountdowns(NodeTransport transport, NodeCalls calls) {
+        this.transport = transport;
+        this.calls = calls;
+        calls.serve(
+                ANNOUNCE,
+                countdown -> {
+                    latest.put(countdown.node, new Received(countdown.seconds, System.nanoTime()));
+                    return "";
+                });
+    }
+
+    /** Announces this node's remaining wait. */
+    void announce(long seconds) {
+        Countdown countdown = new Countdown(transport.self().value(), seconds);
+        transport.nodes().forEach(node -> Thread.startVirtualThread(() -> send(node, countdown)));
+    }
+
+    private void send(NodeId node, Countdown countdown) {
+        try {
+            String unused = calls.call(node.value(), ANNOUNCE, countdown);
+        } catch (ManagementException e) {
+            LOG.debug("Node {} cannot show this node's wait: {}", node, e.getMessage());
+        }
+    }
+
+    long remainingSeconds(String node) {
+        Received last = latest.get(node);
+        return last == null || System.nanoTime() - last.timeNs > VALID_NS ? 0 : last.seconds;
+    }
+}
