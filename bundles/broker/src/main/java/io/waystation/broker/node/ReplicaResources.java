@@ -134,6 +134,7 @@ final class ReplicaResources implements AutoCloseable {
                         directory.identity(),
                         () -> LogEnd.of(log.bounds()),
                         options.ownOptions(strategy, settings.rules().retention()));
+        mastership.watchWrites(() -> replica.status().uncommittedBatches() > 0);
         return new ReplicaPorts(
                 options.replicas().options(), channel::send, mastership, quarantine(mastership));
     }

@@ -38,6 +38,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -107,6 +108,7 @@ final class ReplicaMastership implements Mastership {
     private boolean isHeartbeatRequested;
     private Term leaseTerm = Term.NONE;
     private boolean isLeaseReleased;
+    private final WriteDrain drain;
 
     /**
      * The monotonic time at which a hand-over paused writes. It is kept after a successful
@@ -142,6 +144,7 @@ final class ReplicaMastership implements Mastership {
     ReplicaMastership(Incarnation incarnation, NodeMastership node) {
         this.incarnation = incarnation;
         this.node = node;
+        this.drain = new WriteDrain(node.executor(), node.environment().clock());
         this.options = incarnation.ownOptions();
         this.ownOptions = new TreeMap<>(options);
     }
@@ -251,9 +254,26 @@ final class ReplicaMastership implements Mastership {
 
     @Override
     public boolean isHandingOver() {
+        if (drain.isActive()) {
+            return true;
+        }
         Long sinceNs = pausedNs;
         return sinceNs != null
                 && node.environment().clock().monotonicNs() - sinceNs < WRITE_PAUSE_NS;
+    }
+
+    @Override
+    public void watchWrites(BooleanSupplier areInFlight) {
+        drain.watch(areInFlight);
+    }
+
+    @Override
+    public void drainWrites(Runnable transfer) {
+        drain.before(
+                () -> {
+                    pausedNs = node.environment().clock().monotonicNs();
+                    transfer.run();
+                });
     }
 
     private void handOverToNext() {
@@ -308,7 +328,7 @@ final class ReplicaMastership implements Mastership {
 
     private void resignTo(NodeId successor, Cause cause) {
         long version = latest == null ? 0 : latest.version();
-        if (handOver(new HandOverRequest(incarnation.group(), version, successor))) {
+        if (handOverNow(new HandOverRequest(incarnation.group(), version, successor))) {
             recordResignation(cause);
         }
     }
@@ -548,6 +568,15 @@ final class ReplicaMastership implements Mastership {
         }
     }
 
+    /** Starts a planned hand-over. A group that elects its own master drains its writes itself. */
+    void handOver(HandOverRequest request) {
+        if (selfElected == null) {
+            drain.before(() -> handOverNow(request));
+        } else {
+            handOverNow(request);
+        }
+    }
+
     /**
      * Starts a hand-over. The master first releases its lease and does not regain it at this group
      * version, whatever the outcome. It keeps sending heartbeats, so that no election starts
@@ -555,7 +584,7 @@ final class ReplicaMastership implements Mastership {
      *
      * @return false if the request is stale or a hand-over is in flight
      */
-    boolean handOver(HandOverRequest request) {
+    private boolean handOverNow(HandOverRequest request) {
         SelfElectedReplica replica = selfElected;
         if (replica != null) {
             replica.handOver(request.candidate());

@@ -8,6 +8,7 @@ import org.osgi.annotation.versioning.ProviderType;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -137,10 +138,30 @@ public interface Mastership {
     /**
      * Returns whether this master has just requested a hand-over. Writes should wait during that
      * time, because the successor might not receive records that are appended now. The result is
-     * true for at most a second at a time.
+     * true for at most 1.5 s at a time.
      */
     default boolean isHandingOver() {
         return false;
+    }
+
+    /**
+     * Sets the test for writes that are proposed but not committed, for which a planned hand-over
+     * waits.
+     *
+     * @param areInFlight must be thread-safe and must not block
+     */
+    default void watchWrites(BooleanSupplier areInFlight) {
+        // The default implementation never hands over.
+    }
+
+    /**
+     * Pauses new writes in a group that elects its own master, and starts a leadership transfer
+     * once those in flight have committed, or after 500 ms.
+     *
+     * @param transfer runs on any thread and must not block; dropped if another transfer is waiting
+     */
+    default void drainWrites(Runnable transfer) {
+        transfer.run();
     }
 
     /**

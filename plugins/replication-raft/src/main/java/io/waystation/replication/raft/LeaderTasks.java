@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -28,13 +29,20 @@ final class LeaderTasks {
     private final NodeId self;
     private final NodeClock clock;
     private final DesiredMembers desired;
+    private final Consumer<NodeId> transfer;
     private volatile Set<NodeId> members = Set.of();
     private long nextHandOverNs;
 
-    LeaderTasks(NodeId self, NodeClock clock, DesiredMembers desired) {
+    /**
+     * Creates the tasks.
+     *
+     * @param transfer starts the transfer of leadership to a node
+     */
+    LeaderTasks(NodeId self, NodeClock clock, DesiredMembers desired, Consumer<NodeId> transfer) {
         this.self = self;
         this.clock = clock;
         this.desired = desired;
+        this.transfer = transfer;
         this.nextHandOverNs = clock.monotonicNs();
     }
 
@@ -120,7 +128,7 @@ final class LeaderTasks {
     void handOver(RaftLog log, @Nullable NodeId to, long recentCommitIndex) {
         NodeId successor = to != null ? to : chooseSuccessor(log, recentCommitIndex);
         if (successor != null) {
-            boolean unused = log.handOver(successor);
+            transfer.accept(successor);
         }
     }
 }

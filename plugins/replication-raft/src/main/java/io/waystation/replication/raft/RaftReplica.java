@@ -89,7 +89,12 @@ final class RaftReplica implements Replica, RaftLogListener, SelfElectedReplica 
         this.joinProcedure = new JoinProcedure(others());
         this.lastLeaderNs = context.environment().clock().monotonicNs();
         this.lastMasterNs = lastLeaderNs;
-        this.leaderTasks = new LeaderTasks(context.node(), context.environment().clock(), desired);
+        this.leaderTasks =
+                new LeaderTasks(
+                        context.node(),
+                        context.environment().clock(),
+                        desired,
+                        this::transferAfterDrain);
         this.zones =
                 new ZoneGate(context, index -> log == null ? Set.of() : log.replicatedTo(index));
     }
@@ -310,6 +315,23 @@ final class RaftReplica implements Replica, RaftLogListener, SelfElectedReplica 
                                 leaderTasks.handOver(open, to, committedAtTick);
                             }
                         });
+    }
+
+    private void transferAfterDrain(NodeId successor) {
+        if (isMaster) {
+            context.ports()
+                    .mastership()
+                    .drainWrites(() -> context.executor().execute(() -> transfer(successor)));
+        } else {
+            transfer(successor);
+        }
+    }
+
+    private void transfer(NodeId successor) {
+        RaftLog open = log;
+        if (open != null) {
+            boolean unused = open.handOver(successor);
+        }
     }
 
     // The methods below are Raft's callbacks.

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import io.waystation.system.client.ClientFailure;
 import io.waystation.system.client.ClientVersion;
 import io.waystation.system.client.Outgoing;
 import io.waystation.system.client.Producer;
@@ -99,16 +98,7 @@ final class PlannedOperationsTest {
             Producer producer = client.producer(ProducerOptions.of(topic).pollMs(POLL_MS));
             assertTrue(producer.send(Outgoing.of(topic, "body")).ok());
             handOverFromMaster();
-            // The first sends still go to the old master, so the application has to retry.
-            nodes.await("sends resume", () -> isSent(producer, topic));
-        }
-    }
-
-    private static boolean isSent(Producer producer, String topic) {
-        try {
-            return producer.send(Outgoing.of(topic, "body")).offset() >= 0;
-        } catch (ClientFailure e) {
-            return false;
+            assertTrue(producer.sendSelected(Outgoing.of(topic, "body"), 0).ok());
         }
     }
 

@@ -195,6 +195,11 @@ final class DecisionTracker implements Mastership {
     }
 
     @Override
+    public void drainWrites(Runnable transfer) {
+        controller.drainWrites(transfer);
+    }
+
+    @Override
     public void changeStrategy(NextEra next) {
         controller.changeStrategy(next);
     }
