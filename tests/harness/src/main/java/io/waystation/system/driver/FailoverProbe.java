@@ -1,10 +1,12 @@
 package io.waystation.system.driver;
 
+import org.apache.rocketmq.client.ClientConfig;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
 import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
 import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
 import org.apache.rocketmq.client.exception.MQBrokerException;
 import org.apache.rocketmq.client.exception.MQClientException;
+import org.apache.rocketmq.client.impl.MQClientManager;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.remoting.exception.RemotingException;
@@ -13,50 +15,81 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A process that runs a producer and a push consumer with default settings. Its arguments are the
- * name servers and the topic. It prints {@code sent|received NUMBER EPOCH_MS} for each message and
- * exits after 20,000 sends.
+ * A process that runs a producer and a push consumer with default settings for each topic. Its
+ * arguments are the name servers, and the topics separated by commas. It prints {@code TOPIC EVENT
+ * KEY EPOCH ms} for each message, and stops sending after 20,000 of each kind.
  */
 public final class FailoverProbe {
     private static final int SENDS = 20_000;
     private static final int START_ATTEMPTS_MAX = 20;
-    private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private FailoverProbe() {}
 
+    private interface Sender {
+        void send(Message message)
+                throws MQClientException,
+                        MQBrokerException,
+                        RemotingException,
+                        InterruptedException;
+    }
+
     public static void main(String[] arguments) throws Exception {
-        String topic = arguments[1];
-        DefaultMQPushConsumer consumer = startConsumer(arguments[0], topic);
+        for (String topic : arguments[1].split(",", -1)) {
+            start(arguments[0], topic);
+        }
+    }
+
+    private static void start(String nameServers, String topic) throws MQClientException {
+        // A client chooses a name server at random and keeps it. These learn of the others only
+        // once they are connected, so that a test knows their choice.
+        String first = nameServers.split(";", -1)[0];
+        DefaultMQPushConsumer consumer = startConsumer(first, topic);
         DefaultMQProducer producer = new DefaultMQProducer(topic + "-producers");
-        producer.setNamesrvAddr(arguments[0]);
+        producer.setNamesrvAddr(first);
         // A distinct instance name gives the producer its own connections. If it shared the
         // consumer's connection, a failed send would detect a dead connection earlier than the
         // consumer alone would.
-        producer.setInstanceName("producer");
+        producer.setInstanceName(topic + "-producer");
         producer.start();
+        producer.fetchPublishMessageQueues(topic);
+        for (ClientConfig client : new ClientConfig[] {consumer, producer}) {
+            MQClientManager.getInstance()
+                    .getOrCreateMQClientInstance(client)
+                    .getMQClientAPIImpl()
+                    .updateNameServerAddressList(nameServers);
+        }
+        print(topic, "started", "0");
+        Sender ordered =
+                message -> producer.send(message, (queues, sent, key) -> queues.get(0), "key");
+        new Thread(() -> sendAll(topic, "", producer::send)).start();
+        new Thread(() -> sendAll(topic, "ordered-", ordered)).start();
+    }
+
+    private static void sendAll(String topic, String kind, Sender sender) {
         for (int i = 0; i < SENDS; i++) {
-            String number = Integer.toString(i);
+            String key = kind + i;
             try {
-                producer.send(new Message(topic, "", number, new byte[100]));
-                print("sent", number);
+                sender.send(new Message(topic, "", key, new byte[100]));
+                print(topic, kind + "sent", key);
             } catch (MQClientException
                     | MQBrokerException
                     | RemotingException
                     | IllegalStateException e) {
                 // The client reports a name-server timeout as an IllegalStateException.
-                print("failed", number);
+                print(topic, kind + "failed", key);
+            } catch (InterruptedException e) {
+                return;
             }
             LockSupport.parkNanos(PAUSE_NS);
         }
-        producer.shutdown();
-        consumer.shutdown();
     }
 
     private static DefaultMQPushConsumer startConsumer(String nameServers, String topic)
             throws MQClientException {
         MessageListenerConcurrently listener =
                 (messages, context) -> {
-                    messages.forEach(message -> print("received", message.getKeys()));
+                    messages.forEach(message -> print(topic, "received", message.getKeys()));
                     return ConsumeConcurrentlyStatus.CONSUME_SUCCESS;
                 };
         for (int attempt = 1; ; attempt++) {
@@ -78,7 +111,8 @@ public final class FailoverProbe {
         }
     }
 
-    private static void print(String event, String number) {
-        System.out.println(event + " " + number + " " + System.currentTimeMillis());
+    private static void print(String topic, String event, String key) {
+        System.out.println(
+                topic + " " + event + " " + key + " " + System.currentTimeMillis() + " ms");
     }
 }

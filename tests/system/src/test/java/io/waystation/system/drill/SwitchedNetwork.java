@@ -48,7 +48,10 @@ final class SwitchedNetwork implements AutoCloseable {
     }
 
     Process start(int host, Path output, String... command) throws IOException {
-        started.add(builder(on(host, command)).redirectOutput(output.toFile()).start());
+        // As in a local cluster, each process has its own session, and so its own share of the CPU.
+        List<String> line = on(host, "setsid");
+        line.addAll(List.of(command));
+        started.add(builder(line).redirectOutput(output.toFile()).start());
         return started.getLast();
     }
 
