@@ -47,6 +47,14 @@ public final class Settings<T> {
         return Collections.unmodifiableMap(all);
     }
 
+    /**
+     * Returns the settings that the master at an address reported, by name; empty if it reported
+     * none.
+     */
+    public Map<String, T> at(String master) {
+        return Collections.unmodifiableMap(of(master).entries);
+    }
+
     Table<T> of(String master) {
         return byMaster.getOrDefault(master, new Table<>(-1, Collections.emptyMap()));
     }

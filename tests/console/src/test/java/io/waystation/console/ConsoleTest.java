@@ -102,7 +102,8 @@ final class ConsoleTest {
         browser.seeText("#step", "Step 2 of 4");
         browser.click("#next");
         browser.seeText("#step", "Step 3 of 4");
-        browser.click("#strategy vaadin-radio-button:nth-of-type(2)");
+        browser.seeText("#strategy", "fails to send for up to 30 s");
+        browser.picture("guide-strategy");
         browser.click("#next");
         browser.seeText("#step", "Step 4 of 4");
         browser.seeText("#changes", "node.zone = cellar");

@@ -2,14 +2,49 @@ package io.waystation.console;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.system.drill.ThreeNodes;
+
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
+import org.openqa.selenium.Keys;
 
-/** Tests the repair of a cluster with two zones, and its rolling restart, in the browser. */
+import java.util.List;
+import java.util.Map;
+
+/** Tests the remedies that the check offers, and a rolling restart, in the browser. */
 @Tag("full")
 @Tag("console-cluster")
 final class ResilienceConsoleTest {
+    @Test
+    @CarriesOut(view = "Add node", value = "SPREAD_CLUSTER")
+    void spreadsTheSelectedTopicAsTheCheckAdvises(TestInfo test) throws Exception {
+        Browser.assumeInstalled();
+        try (ThreeNodes nodes = new ThreeNodes(1, "sync", Map.of())) {
+            nodes.start();
+            nodes.run("n1", "topic", "create", "orders");
+            try (Browser browser =
+                    Browser.open(nodes.cluster().consoleUrl("n1").orElseThrow(), "en-US")) {
+                ConsoleNode.setUp(browser, nodes.home("n1"));
+                browser.go("/add-node");
+                browser.seeText("#resilience", "fails to send for up to 30 s");
+                browser.picture("client-advice");
+                browser.click("#spread-cluster");
+                browser.seeText("#preview", "Create broker group g3");
+                browser.click("#topics input");
+                browser.click("vaadin-multi-select-combo-box-item");
+                browser.see("#topics input").sendKeys(Keys.TAB);
+                browser.seeText("#preview", "ordering keys of these topics move");
+                browser.picture("spread-cluster");
+                browser.click("#submit");
+                browser.seeNotification("The groups are ready");
+                browser.seeText("#resilience", "span several masters (g1, g2, g3)");
+                browser.seeGone("#spread-cluster");
+            }
+            AuditRecords.check(test, List.of(nodes.home("n1")));
+        }
+    }
+
     @Test
     @CarriesOut(view = "Overview", value = "REPAIR_CLUSTER")
     @CarriesOut(view = "Upgrade", value = "UPGRADE_CLUSTER")

@@ -22,7 +22,7 @@ record SetupWizard(NamedHosts hosts, Browser browser) {
         browser.click("#next");
         browser.type("#node-address", NamedHosts.hostName(node));
         browser.click("#next");
-        browser.click("#strategy vaadin-radio-button:nth-of-type(2)");
+        browser.see("#strategy");
         browser.click("#next");
         return saveCluster(node, "/welcome");
     }

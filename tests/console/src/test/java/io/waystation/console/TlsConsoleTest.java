@@ -78,7 +78,7 @@ final class TlsConsoleTest {
         browser.type("#node-address", "LOCALHOST");
         browser.click("#next");
         browser.seeText("#step", "Step 3 of 4");
-        browser.click("#next");
+        browser.click("#skip");
         browser.seeText("#first-keys", "accessKey: application");
         browser.picture("tls-proposal");
         browser.click("#next");

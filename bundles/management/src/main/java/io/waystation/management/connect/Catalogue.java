@@ -37,9 +37,19 @@ final class Catalogue<S, T extends Comparable<T>> {
         this.converter = converter;
     }
 
+    /** Returns the current settings as the brokers report them. */
+    synchronized Settings<S> settings() {
+        Settings<S> now = refresh.apply(cached);
+        List<T> unused = entries(now);
+        return now;
+    }
+
     /** Returns the current entries, sorted by name. */
     synchronized List<T> current() {
-        Settings<S> now = refresh.apply(cached);
+        return entries(refresh.apply(cached));
+    }
+
+    private List<T> entries(Settings<S> now) {
         if (now == cached) {
             return all;
         }

@@ -4,6 +4,7 @@ import io.waystation.client.Admin;
 import io.waystation.client.ClientOptions;
 import io.waystation.client.Producer;
 import io.waystation.client.ProducerOptions;
+import io.waystation.client.Settings;
 import io.waystation.client.Waystation;
 import io.waystation.client.WaystationException;
 import io.waystation.management.ManagementException;
@@ -99,6 +100,11 @@ public final class Cluster implements AutoCloseable {
     /** Returns all topics, including system, retry and dead-letter topics, sorted by name. */
     public List<Topic> topics() {
         return topics.current();
+    }
+
+    /** Returns the settings of all topics at each master. */
+    public Settings<TopicConfig> topicSettings() {
+        return topics.settings();
     }
 
     /** Returns all consumer groups except the console's own, sorted by name. */

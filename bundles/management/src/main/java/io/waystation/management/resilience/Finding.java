@@ -96,6 +96,30 @@ public record Finding(
                 Severity.WARNING,
                 "The nodes differ in settings that they should share: {1}. Save one value for all"
                         + " nodes on the Configuration page, or with ''waystation settings set''."),
+        CLIENTS_AWAIT_ELECTION(
+                Severity.INFO,
+                "A failed master is replaced after about {1} s (cluster.failureDetectionMs). JMS"
+                        + " and Waystation''s client resume then."),
+        CLIENTS_AWAIT_ROUTES(
+                Severity.INFO,
+                "Some topics depend on one node, the master of their group ({1}). If its process"
+                        + " dies, RocketMQ''s default client fails to send for up to 30 s after the"
+                        + " election; if its machine goes silent, for up to 60 s. Run ''waystation"
+                        + " cluster spread TOPIC... --dry-run'', or set a floating address."),
+        CLIENTS_RETRY(
+                Severity.INFO,
+                "On topics that span several masters ({1}), RocketMQ''s default client retries"
+                    + " unordered, synchronous sends on another if a process dies. Other sends fail"
+                    + " for up to 30 s after the election. If a machine goes silent, its share of"
+                    + " all sends times out for up to 60 s; a floating address prevents that."),
+        CLIENTS_FOLLOW_ADDRESS(
+                Severity.INFO,
+                "With a floating address ({1}), RocketMQ''s default client resumes all sends within"
+                        + " seconds of the election, also if a machine goes silent."),
+        CLIENTS_UNKNOWN(
+                Severity.INFO,
+                "What clients would see during a failover is unknown, because a master does not"
+                        + " respond."),
         SITE_PAIRING(
                 Severity.WARNING, "The pairing waits for its token to be entered at site {1}."),
         SITE_WITNESS(
@@ -173,6 +197,11 @@ public record Finding(
         /** Returns whether this kind concerns sites or backups, which a repair does not change. */
         public boolean concernsDisasters() {
             return compareTo(SITE_PAIRING) >= 0;
+        }
+
+        /** Returns whether this kind is advice on what clients see during a failover. */
+        public boolean concernsClients() {
+            return name().startsWith("CLIENTS_");
         }
 
         Finding of(String group, List<String> subjects) {

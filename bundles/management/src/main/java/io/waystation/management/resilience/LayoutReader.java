@@ -1,5 +1,6 @@
 package io.waystation.management.resilience;
 
+import io.waystation.client.WaystationException;
 import io.waystation.controller.Configuration;
 import io.waystation.controller.ControllerState;
 import io.waystation.controller.GroupRecord;
@@ -11,6 +12,7 @@ import io.waystation.management.cluster.HandOver;
 import io.waystation.management.cluster.MasterBalance;
 import io.waystation.management.cluster.Nodes;
 import io.waystation.management.connect.BrokerGroup;
+import io.waystation.management.connect.Cluster;
 import io.waystation.management.connect.GroupReader;
 import io.waystation.management.connect.Replica;
 import io.waystation.management.connect.ReplicaFacts;
@@ -41,6 +43,7 @@ import java.util.concurrent.Executors;
  */
 public final class LayoutReader {
 
+    private final Cluster cluster;
     private final GroupReader groups;
     private final NodeCalls calls;
     private final Nodes.Self self;
@@ -48,12 +51,14 @@ public final class LayoutReader {
     private final NodeAlarms alarms;
 
     public LayoutReader(
+            Cluster cluster,
             GroupReader groups,
             NodeCalls calls,
             Nodes.Self self,
             ClusterUpgrade upgrade,
             NodeAlarms alarms) {
         this.alarms = alarms;
+        this.cluster = cluster;
         this.groups = groups;
         this.calls = calls;
         this.self = self;
@@ -81,6 +86,28 @@ public final class LayoutReader {
     /** Returns a finding for each alarm of a node or replica. */
     List<Finding> alarms(Map<String, List<ReplicaFacts>> replicas) {
         return AlarmFindings.of(alarms.ofCluster(), replicas);
+    }
+
+    /** Returns what RocketMQ's clients would see during a failover; nothing for a single node. */
+    List<Finding> clientAdvice(GroupReader.Reading reading, ClusterLayout layout) {
+        ControllerView view = reading.view();
+        if (view == null || layout.nodes().size() == 1) {
+            return List.of();
+        }
+        Map<String, ClientCheck.Master> masters = ClientCheck.masters(reading.replicas());
+        // A request to a master that has just failed to respond would only delay the check.
+        if (!layout.groups().stream().map(GroupLayout::name).allMatch(masters::containsKey)) {
+            return ClientCheck.UNKNOWN;
+        }
+        try {
+            return new ClientCheck(
+                            layout,
+                            masters,
+                            ClientCheck.placements(masters, cluster.topicSettings()::at))
+                    .findings(view.state().configuration().failureDetectionMs());
+        } catch (WaystationException noResponse) {
+            return ClientCheck.UNKNOWN;
+        }
     }
 
     int featureLevel() {

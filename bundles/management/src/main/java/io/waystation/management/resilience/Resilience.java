@@ -104,7 +104,9 @@ public final class Resilience {
         if (!differing.isEmpty()) {
             findings.add(Finding.Kind.SETTINGS_DIFFER.of("", differing));
         }
-        return new ResilienceCheck(reader.layout(reading))
+        ClusterLayout layout = reader.layout(reading);
+        findings.addAll(reader.clientAdvice(reading, layout));
+        return new ResilienceCheck(layout)
                 .report(
                         reader.balance(reading).stream().map(HandOver::from).distinct().toList(),
                         findings);

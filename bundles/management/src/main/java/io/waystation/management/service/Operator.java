@@ -67,8 +67,10 @@ import io.waystation.management.site.Sites;
 import io.waystation.management.state.KeyValueCache;
 import io.waystation.management.syslog.AuditForwarding;
 import io.waystation.management.tls.TlsActions;
+import io.waystation.management.topology.ClusterSpread;
 import io.waystation.management.topology.GroupLifecycle;
 import io.waystation.management.topology.NodeLifecycle;
+import io.waystation.management.topology.SpreadMirroring;
 import io.waystation.management.trace.Traces;
 import io.waystation.management.undelete.DeletedObjects;
 import io.waystation.management.upgrade.RollingUpgrades;
@@ -158,6 +160,15 @@ public final class Operator {
 
     public GroupLifecycle groupLifecycle() {
         return new GroupLifecycle(features.topology, cluster, features.topics);
+    }
+
+    public ClusterSpread clusterSpread() {
+        return new ClusterSpread(
+                features.topology,
+                cluster,
+                topics(),
+                nodes(),
+                new SpreadMirroring(sites(), siteChanges()));
     }
 
     public NodeLifecycle nodeLifecycle() {

@@ -109,6 +109,6 @@ record OperatorParts(
 
     LayoutReader layouts() {
         return new LayoutReader(
-                new GroupReader(cluster, container), nodeCalls, self, upgrade, nodeAlarms);
+                cluster, new GroupReader(cluster, container), nodeCalls, self, upgrade, nodeAlarms);
     }
 }

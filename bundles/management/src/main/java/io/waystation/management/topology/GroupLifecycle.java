@@ -8,8 +8,6 @@ import io.waystation.management.Default;
 import io.waystation.management.Endpoint;
 import io.waystation.management.Role;
 import io.waystation.management.connect.Cluster;
-import io.waystation.management.connect.GroupReader;
-import io.waystation.management.connect.Replica;
 import io.waystation.management.jms.JmsManagement;
 import io.waystation.management.messaging.Topics;
 import io.waystation.spi.topology.GroupDefinition;
@@ -90,12 +88,7 @@ public final class GroupLifecycle {
                 () -> {
                     TopologyPlan plan =
                             placement().create(name, members, strategy, port).submit(access);
-                    TopologyAccess.await(
-                            () -> isWritable(name),
-                            "Broker group "
-                                    + name
-                                    + " was created, but is not ready yet; check the logs of its"
-                                    + " nodes");
+                    access.awaitCreated(name);
                     return plan;
                 });
     }
@@ -193,19 +186,6 @@ public final class GroupLifecycle {
                 () ->
                         access.submit(
                                 new TopologyChange.SetDraining(definition(name).name(), false)));
-    }
-
-    private boolean isWritable(String name) {
-        GroupReader.Reading reading = access.reader().read();
-        // At a disaster-recovery mirror, the master in the routes is a node of the other site.
-        return reading.replicas().getOrDefault(name, List.of()).stream()
-                        .anyMatch(replica -> replica.state() == Replica.State.MASTER)
-                && reading.groups().stream()
-                        .anyMatch(
-                                group ->
-                                        group.name().equals(name)
-                                                && group.inSync().size()
-                                                        >= Math.min(2, group.members().size()));
     }
 
     private GroupDefinition definition(String name) {

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -31,6 +32,15 @@ record GroupPlacement(TopologyAccess access, ControllerState state) {
     private static final int PORT_ATTEMPTS_MAX = 20;
 
     PlannedChange create(String name, List<String> nodes, String strategyName, int port) {
+        return create(name, nodes, strategyName, port, Map.of());
+    }
+
+    PlannedChange create(
+            String name,
+            List<String> nodes,
+            String strategyName,
+            int port,
+            Map<String, String> initialOptions) {
         GroupName group = TopologyAccess.validated(() -> new GroupName(name));
         if (state.group(group) != null) {
             throw new ManagementException(
@@ -61,7 +71,11 @@ record GroupPlacement(TopologyAccess access, ControllerState state) {
                         false);
         // Set minInSync explicitly for the new group. Otherwise it would inherit the node setting,
         // which is 1 in a cluster that started with a single node.
-        String minInSync = Integer.toString(Math.min(DEFAULT_MIN_IN_SYNC, members.size()));
+        Map<String, String> options = new TreeMap<>(initialOptions);
+        String minInSync =
+                options.computeIfAbsent(
+                        "minInSync",
+                        _ -> Integer.toString(Math.min(DEFAULT_MIN_IN_SYNC, members.size())));
         List<Step> steps = new ArrayList<>(List.of(Kind.CREATE_GROUP.with(name, strategy)));
         if (strategy.equals("sync")) {
             steps.add(Kind.MIN_IN_SYNC.with(minInSync));
@@ -78,10 +92,7 @@ record GroupPlacement(TopologyAccess access, ControllerState state) {
                             .formatted(strategy, membersMax));
         }
         return PlannedChange.of(
-                state,
-                new TopologyChange.CreateGroup(definition, Map.of("minInSync", minInSync)),
-                steps,
-                obstacles);
+                state, new TopologyChange.CreateGroup(definition, options), steps, obstacles);
     }
 
     /** Returns the strategy if it is not shipped, and some node has it. */

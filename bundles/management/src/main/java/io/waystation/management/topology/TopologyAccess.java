@@ -8,6 +8,7 @@ import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.cluster.Polling;
 import io.waystation.management.connect.GroupReader;
+import io.waystation.management.connect.Replica;
 import io.waystation.management.rpc.NodeCalls;
 import io.waystation.management.state.Controller;
 import io.waystation.spi.NodeId;
@@ -73,6 +74,29 @@ public record TopologyAccess(
 
     void submit(TopologyChange change) {
         controller.changeTopology(context.user(), change);
+    }
+
+    /** Waits until a new broker group accepts writes. */
+    void awaitCreated(String name) {
+        await(
+                () -> isWritable(name),
+                "Broker group "
+                        + name
+                        + " was created, but is not ready yet; check the logs of its"
+                        + " nodes");
+    }
+
+    private boolean isWritable(String name) {
+        GroupReader.Reading reading = reader.read();
+        // At a disaster-recovery mirror, the master in the routes is a node of the other site.
+        return reading.replicas().getOrDefault(name, List.of()).stream()
+                        .anyMatch(replica -> replica.state() == Replica.State.MASTER)
+                && reading.groups().stream()
+                        .anyMatch(
+                                group ->
+                                        group.name().equals(name)
+                                                && group.inSync().size()
+                                                        >= Math.min(2, group.members().size()));
     }
 
     static GroupDefinition group(ControllerState state, String name) {

@@ -24,6 +24,15 @@ public record TopologyPlan(List<Step> steps, List<String> obstacles) {
         SKIP_TOPIC(
                 "Skip topic %s: it is ordered or linked to JMS, or its permissions differ between"
                         + " groups."),
+        COPY_GROUP("Create broker group %s on %s, with the strategy and options of %s."),
+        KEEP_TOPICS(
+                "JMS destinations and all other topics stay on their groups. Future topics use all"
+                        + " groups."),
+        MOVE_KEYS(
+                "Warning: ordering keys of these topics move to other queues, so a new message can"
+                        + " overtake an older one. If producers send by key, stop them and let"
+                        + " consumers catch up first."),
+        BALANCE_MASTERS("Balance the masters across the nodes."),
         DRAIN_GROUP("Broker group %s stops accepting messages."),
         AWAIT_CONSUMERS("Topic %s must be consumed first: %s."),
         DISCARD("Topic %s loses %s."),

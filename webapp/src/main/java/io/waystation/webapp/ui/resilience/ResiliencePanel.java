@@ -12,8 +12,10 @@ import io.waystation.management.resilience.Finding;
 import io.waystation.management.resilience.Resilience;
 import io.waystation.management.resilience.ResilienceReport;
 import io.waystation.management.service.Operator;
+import io.waystation.management.topology.ClusterSpread;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.CurrentUser;
+import io.waystation.webapp.ui.topology.TopologyForms;
 
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +26,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * The live result of the resilience check, with the repair button. It polls while it is attached.
+ * The live result of the resilience check, with the buttons that act on it. It polls while it is
+ * attached.
  */
 public final class ResiliencePanel extends HorizontalLayout {
     private static final long serialVersionUID = 1;
@@ -32,6 +35,7 @@ public final class ResiliencePanel extends HorizontalLayout {
 
     private final ReportView report = new ReportView();
     private final Button repair;
+    private final Button spread;
     private final int nodesMin;
     private transient @Nullable ResilienceReport latest;
     private transient AtomicBoolean isPolling = new AtomicBoolean();
@@ -45,6 +49,7 @@ public final class ResiliencePanel extends HorizontalLayout {
         this.nodesMin = nodesMin;
         repair = view.button("repair-cluster", () -> new RepairForm(view).open());
         repair.setVisible(false);
+        spread = view.button("spread-cluster", () -> new TopologyForms(view).spreadCluster());
         setId("resilience");
         setWidthFull();
         setVisible(nodesMin <= 1);
@@ -52,6 +57,11 @@ public final class ResiliencePanel extends HorizontalLayout {
         setAlignItems(Alignment.BASELINE);
         addAndExpand(report);
         add(repair);
+    }
+
+    /** Shows the findings, which are collapsed at first. */
+    public void expandFindings() {
+        report.setOpened(true);
     }
 
     /** Returns the displayed resilience report, or empty until the first check has finished. */
@@ -82,7 +92,8 @@ public final class ResiliencePanel extends HorizontalLayout {
             while (isActive.get()) {
                 ResilienceReport result = operator.resilience().check();
                 boolean mayRepair = operator.may(Resilience.REPAIR_CLUSTER);
-                Future<?> unused = ui.access(() -> show(result, mayRepair));
+                boolean maySpread = operator.may(ClusterSpread.SPREAD_CLUSTER);
+                Future<?> unused = ui.access(() -> show(result, mayRepair, maySpread));
                 LockSupport.parkNanos(POLL_INTERVAL.toNanos());
             }
         } catch (ManagementException | UIDetachedException sessionEnded) {
@@ -92,10 +103,16 @@ public final class ResiliencePanel extends HorizontalLayout {
         }
     }
 
-    private void show(ResilienceReport result, boolean mayRepair) {
+    private void show(ResilienceReport result, boolean mayRepair, boolean maySpread) {
         setVisible(result.nodes() >= nodesMin);
         latest = result;
         report.show(result);
+        if (maySpread
+                && result.findings().stream()
+                        .map(Finding::kind)
+                        .anyMatch(Finding.Kind.CLIENTS_AWAIT_ROUTES::equals)) {
+            report.add(spread);
+        }
         repair.setVisible(
                 mayRepair
                         && result.nodes() > 1
@@ -104,6 +121,7 @@ public final class ResiliencePanel extends HorizontalLayout {
                                 .anyMatch(
                                         kind ->
                                                 kind != Finding.Kind.SINGLE_ZONE
+                                                        && !kind.concernsClients()
                                                         && !kind.concernsDisasters()));
     }
 }

@@ -24,6 +24,7 @@ import io.waystation.webapp.ui.LiveView;
 import io.waystation.webapp.ui.MainLayout;
 import io.waystation.webapp.ui.Panel;
 import io.waystation.webapp.ui.resilience.RepairForm;
+import io.waystation.webapp.ui.resilience.ResiliencePanel;
 
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -42,6 +43,7 @@ public final class AddNodeView extends LiveView<AddNodeView.Data> {
     private final UnorderedList findings = new UnorderedList();
     private final Pre nameServers = new Pre();
     private final Div clients = new Div();
+    private final ResiliencePanel check = new ResiliencePanel(this, 1);
     private final JoinTokenPanel token = new JoinTokenPanel(this);
     private final Panel joining = new Panel(getTranslation("growth.join"), token);
     private final AtomicBoolean isRepairing = new AtomicBoolean();
@@ -64,6 +66,7 @@ public final class AddNodeView extends LiveView<AddNodeView.Data> {
         advice.setId("next-step");
         nameServers.setId("name-servers");
         clients.add(nameServers, new CopyButton(nameServers));
+        check.expandFindings();
         createCluster.addThemeVariants(ButtonVariant.LUMO_PRIMARY);
         repair.addThemeVariants(ButtonVariant.LUMO_PRIMARY);
         VerticalLayout content =
@@ -111,6 +114,12 @@ public final class AddNodeView extends LiveView<AddNodeView.Data> {
         showFindings(growth);
         nameServers.setText(data.nameServers());
         clients.setVisible(stage == Stage.RESILIENT);
+        // The check polls while it is attached, even if it is hidden.
+        if (stage != Stage.RESILIENT) {
+            check.removeFromParent();
+        } else if (check.getParent().isEmpty()) {
+            clients.add(check);
+        }
         boolean mayAdd = operator().may(NodeSetup.INVITE_NODE);
         createCluster.setVisible(stage == Stage.STANDALONE && mayAdd);
         repair.setVisible(stage == Stage.REPAIR_DUE && operator().may(Resilience.REPAIR_CLUSTER));

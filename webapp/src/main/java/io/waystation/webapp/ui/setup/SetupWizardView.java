@@ -30,8 +30,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The setup wizard for this node. Fields start with the current values, so every step can be
- * skipped. If anything changed, the last step writes the settings and restarts the node.
+ * The setup wizard for this node. Fields start with the current values, except that it proposes
+ * {@code sync} instead of {@code single}. A skipped step keeps the current values. If anything
+ * changed, the last step writes the settings and restarts the node.
  */
 @Route(value = "guide", layout = MainLayout.class)
 public final class SetupWizardView extends ConsoleView {
@@ -76,6 +77,13 @@ public final class SetupWizardView extends ConsoleView {
 
         strategy.setItemLabelGenerator(each -> getTranslation("guide.strategy." + each));
         strategy.addThemeName("vertical");
+        strategy.addValueChangeListener(
+                event ->
+                        strategy.setHelperText(
+                                getTranslation(
+                                        "single".equals(event.getValue())
+                                                ? "guide.clients.single"
+                                                : "guide.clients.replicated")));
         changes.setId("changes");
         title.setId("step");
         fields.setPadding(false);
@@ -115,7 +123,7 @@ public final class SetupWizardView extends ConsoleView {
                         addresses.isEmpty() ? "–" : String.join(", ", addresses)));
         node.joinToken.setVisible(!createsCluster);
         strategy.setItems(createsCluster ? STRATEGIES.subList(1, STRATEGIES.size()) : STRATEGIES);
-        strategy.setValue(defaultStrategy());
+        strategy.setValue(loaded.strategy().equals("single") ? "sync" : defaultStrategy());
         show(0);
     }
 

@@ -4,12 +4,14 @@ import com.vaadin.flow.component.Component;
 import com.vaadin.flow.component.HasLabel;
 import com.vaadin.flow.component.checkbox.Checkbox;
 import com.vaadin.flow.component.checkbox.CheckboxGroup;
+import com.vaadin.flow.component.combobox.MultiSelectComboBox;
 import com.vaadin.flow.component.html.H3;
 import com.vaadin.flow.component.select.Select;
 import com.vaadin.flow.component.textfield.IntegerField;
 import com.vaadin.flow.component.textfield.TextField;
 
 import io.waystation.management.setup.NodeReplacement;
+import io.waystation.management.topology.ClusterSpread;
 import io.waystation.management.topology.GroupLifecycle;
 import io.waystation.management.topology.InstalledStrategy;
 import io.waystation.management.topology.NodeLifecycle;
@@ -23,6 +25,7 @@ import io.waystation.webapp.ui.PlanForm;
 import io.waystation.webapp.ui.setup.JoinTokenPanel;
 
 import java.util.List;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /**
@@ -75,6 +78,20 @@ public final class TopologyForms {
                         request(
                                 () -> groups.previewSpreadTopics(group.name()),
                                 () -> groups.spreadTopics(group.name())));
+    }
+
+    public void spreadCluster() {
+        ClusterSpread spread = view.operator().clusterSpread();
+        MultiSelectComboBox<String> field = labelled(new MultiSelectComboBox<>(), "topics");
+        field.setItems(spread.candidates());
+        field.setHelperText(view.getTranslation("topology.topicsHelp"));
+        open(
+                "spread-cluster",
+                List.of(field),
+                () -> {
+                    Set<String> topics = Set.copyOf(field.getValue());
+                    return request(() -> spread.preview(topics), () -> spread.spread(topics));
+                });
     }
 
     public void movePort(GroupEntry group) {

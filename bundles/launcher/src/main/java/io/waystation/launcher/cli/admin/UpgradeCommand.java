@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.waystation.apiclient.ApiClient;
 import io.waystation.launcher.cli.CommandGroup;
 import io.waystation.launcher.cli.ConsoleCommand;
+import io.waystation.launcher.cli.topology.GroupLifecycleCommands;
 import io.waystation.launcher.cli.topology.TopologyCommand;
 import io.waystation.launcher.home.StartException;
 
@@ -27,6 +28,7 @@ import java.util.Map;
             TopologyCommand.class,
             CheckCommand.class,
             RepairCommand.class,
+            GroupLifecycleCommands.SpreadCluster.class,
             ClusterRestoreCommand.class,
             RecoverCommand.class,
             RollingUpgradeCommand.class,

@@ -60,6 +60,27 @@ public final class GroupLifecycleCommands {
     }
 
     @Command(
+            name = "spread",
+            description = {
+                "Spreads the selected topics over three broker groups, so that RocketMQ's clients"
+                        + " can retry a send on another master.",
+                "Creates the missing groups. Ordering keys of the selected topics move to other"
+                        + " queues. JMS destinations and all other topics stay on their groups."
+            })
+    public static final class SpreadCluster extends PlannedCommand {
+        @Parameters(
+                paramLabel = "TOPIC",
+                description =
+                        "Topics to spread. Without any, only future topics use the new groups.")
+        private List<String> topics = new ArrayList<>();
+
+        @Override
+        public void run(ApiClient client) {
+            execute(client, "/cluster/spread", Map.of("topics", topics));
+        }
+    }
+
+    @Command(
             name = "spread-topics",
             description = {"Adds all unordered topics to a broker group."})
     public static final class SpreadTopics extends PlannedCommand {
