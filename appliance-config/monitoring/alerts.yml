@@ -17,6 +17,11 @@ groups:
         for: 30s
         labels: {severity: critical}
         annotations: {summary: "Broker group {{ $labels.broker_group }} has no master."}
+      - alert: WaystationGroupUnavailable
+        expr: max by (cluster) (waystation_alarms{kind="GROUP_UNAVAILABLE"}) > 0
+        for: 30s
+        labels: {severity: critical}
+        annotations: {summary: "A master does not serve clients; the console names the group and the cause."}
       - alert: WaystationUnderReplicated
         expr: min by (cluster, broker_group) (waystation_group_replicas - waystation_group_in_sync_replicas) > 0
         for: 2m
@@ -68,7 +73,7 @@ groups:
         labels: {severity: warning}
         annotations: {summary: "{{ $labels.instance }} uses over 80% of its file descriptors."}
       - alert: WaystationAlarm
-        expr: max by (cluster, kind) (waystation_alarms{kind!~"NO_MASTER|NODE_SILENT|DISK|BACKLOG|JMS_BACKLOG|JMS_AGE|JMS_DEAD_LETTERS|JMS_MORE"}) > 0
+        expr: max by (cluster, kind) (waystation_alarms{kind!~"NO_MASTER|GROUP_UNAVAILABLE|NODE_SILENT|DISK|BACKLOG|JMS_BACKLOG|JMS_AGE|JMS_DEAD_LETTERS|JMS_MORE"}) > 0
         for: 1m
         labels: {severity: warning}
         annotations: {summary: "The console shows an alarm of kind {{ $labels.kind }}."}

@@ -29,6 +29,12 @@ public final class WaystationRequestCode {
      */
     public static final int UNDELETE = 21621;
 
+    /**
+     * The request with which another node tests a replica. A master responds after a test write and
+     * read, or with {@code SERVICE_NOT_AVAILABLE}. A success has the boolean field {@code master}.
+     */
+    public static final int PROBE = 21640;
+
     /** The header field that marks an offset commit as an operator's reset, which is audited. */
     public static final String RESET_FIELD = "waystationReset";
 

@@ -178,6 +178,24 @@ final class LivenessConsoleTest {
         browser.tallPicture("node-recovered");
     }
 
+    @Test
+    @Order(6)
+    void theOverviewListsAnOutageWithItsLengthAndCause() throws Exception {
+        cluster.moveMasterTo("n2");
+        browser.go("/");
+        browser.seeText("#availability", "g1: Available");
+
+        cluster.run("config", "set", "group.g1.minInSync=3");
+        cluster.nodes().kill("n3");
+        browser.seeText("#outages", "refuses requests");
+        browser.seeText("#outages", "ongoing");
+        browser.seeText("#alarms", "does not serve clients");
+        browser.tallPicture("outage");
+
+        cluster.run("config", "set", "group.g1.minInSync=2");
+        browser.seeText("#availability", "g1: Available");
+    }
+
     private void seeLostAfter(Runnable fault) throws Exception {
         List<String> others = List.of(cluster.url("n2") + "/", cluster.url("n3") + "/");
         awaitScript(

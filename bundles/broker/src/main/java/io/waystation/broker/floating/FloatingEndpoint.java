@@ -36,7 +36,7 @@ public final class FloatingEndpoint implements AutoCloseable {
     private final AtomicBoolean isUpdating = new AtomicBoolean();
     private @Nullable FloatingAddress requested;
     private boolean isMisconfigured;
-    private String endpoint;
+    private volatile String endpoint;
 
     /**
      * Creates the endpoint of one group.
@@ -104,6 +104,11 @@ public final class FloatingEndpoint implements AutoCloseable {
                 desired == null || holder.hasFailed()
                         ? ownEndpoint
                         : desired.host() + ownEndpoint.substring(ownEndpoint.lastIndexOf(':'));
+        return endpoint;
+    }
+
+    /** Returns the result of the latest {@link #refresh}. Thread-safe. */
+    public String current() {
         return endpoint;
     }
 

@@ -39,6 +39,7 @@ import org.slf4j.LoggerFactory;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -277,6 +278,19 @@ public final class Broker implements AutoCloseable {
 
     Stream<AcceptedConnection> connections() {
         return port.connections();
+    }
+
+    /** Returns the addresses under which the routes can list this replica. */
+    List<String> addresses() {
+        return Stream.of(endpoint(), routes.masterAddress()).distinct().toList();
+    }
+
+    boolean isListening() {
+        return !isStopping;
+    }
+
+    CompletableFuture<Map<String, String>> runtime() {
+        return services.runtime().status();
     }
 
     boolean hasRoute() {

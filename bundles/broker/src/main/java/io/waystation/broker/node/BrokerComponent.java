@@ -8,6 +8,7 @@ import io.waystation.spi.access.OpenConnections;
 import io.waystation.spi.alarm.NodeAlarmSource;
 import io.waystation.spi.env.ThreadEnvironment;
 import io.waystation.spi.health.DiskUser;
+import io.waystation.spi.health.LocalReplicas;
 import io.waystation.spi.mastership.MastershipProvider;
 import io.waystation.spi.replication.GroupQuarantines;
 import io.waystation.spi.replication.ReplicationStrategy;
@@ -83,6 +84,7 @@ public final class BrokerComponent {
     private final ServiceRegistration<NodeAlarmSource> quarantineAlarm;
     private final HostedHealth hostedHealth;
     private final ServiceRegistration<?> health;
+    private final ServiceRegistration<LocalReplicas> localReplicas;
     private final ServiceRegistration<OpenConnections> connections;
     private @Nullable ServiceRegistration<BrokerComponent> registration;
     private @Nullable ServiceRegistration<BrokerComponent> problem;
@@ -166,6 +168,8 @@ public final class BrokerComponent {
                         new String[] {DiskUser.class.getName(), NodeAlarmSource.class.getName()},
                         hostedHealth,
                         null);
+        localReplicas =
+                context.registerService(LocalReplicas.class, new HostedReplicas(groups::all), null);
         groups.onHealthChange(this::publishHealth);
         publishHealth();
         backups =
@@ -265,6 +269,7 @@ public final class BrokerComponent {
         siteChanges.close();
         scrubber.close();
         health.unregister();
+        localReplicas.unregister();
         sites.unregister();
         connections.unregister();
         backups.unregister();

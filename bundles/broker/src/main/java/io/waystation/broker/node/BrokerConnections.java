@@ -17,8 +17,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The remoting and JMS connections of a node's brokers. It omits those that gateways relay, which
- * list their clients themselves. Thread-safe.
+ * The remoting and JMS connections of a node's brokers. It omits probes, and those that gateways
+ * relay, which list their clients themselves. Thread-safe.
  */
 record BrokerConnections(Supplier<? extends Collection<HostedGroup>> groups, ClientZones zones)
         implements OpenConnections {
@@ -32,7 +32,8 @@ record BrokerConnections(Supplier<? extends Collection<HostedGroup>> groups, Cli
     }
 
     private static Stream<AcceptedConnection> clients(HostedGroup group) {
-        return group.connections().filter(each -> each.isOpen() && !each.isRelayed());
+        return group.connections()
+                .filter(each -> each.isOpen() && !each.isRelayed() && !ClientProfile.isProbe(each));
     }
 
     private OpenConnection describe(HostedGroup group, AcceptedConnection connection, long nowNs) {

@@ -2,6 +2,7 @@ package io.waystation.broker.node;
 
 import io.waystation.broker.group.GroupEngine;
 import io.waystation.broker.limits.ClientCompatibility;
+import io.waystation.broker.probe.ProbeProcessor;
 import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.admin.BacklogProcessor;
 import io.waystation.broker.remoting.admin.DeadLetterProcessor;
@@ -58,6 +59,7 @@ final class BrokerRequests implements RequestHandler {
     private final MemberProcessor members;
     private final ReplyProcessor replies;
     private final RuntimeProcessor runtime;
+    private final ProbeProcessor probes;
     private final RetentionProcessor retention;
     private final ReplicationProcessor replication;
     private final JmsProcessor jms;
@@ -72,6 +74,8 @@ final class BrokerRequests implements RequestHandler {
             PullProcessor pulls,
             PopProcessor pops,
             TransactionProcessor transactions,
+            RuntimeProcessor runtime,
+            ProbeProcessor probes,
             ReplicationProcessor replication,
             JmsProcessor jms) {
         this.jms = jms;
@@ -94,7 +98,8 @@ final class BrokerRequests implements RequestHandler {
                 new OffsetResetProcessor(context, engine.resets(), engine.offsets(), sessions);
         this.members = new MemberProcessor(context, sessions);
         this.replies = replies;
-        this.runtime = new RuntimeProcessor(context, engine.alarms(), engine.retention());
+        this.runtime = runtime;
+        this.probes = probes;
         this.retention = new RetentionProcessor(engine.retention());
         this.deadLetters = new DeadLetterProcessor(context, engine.sends(), sessions);
         this.pops = pops;
@@ -220,6 +225,7 @@ final class BrokerRequests implements RequestHandler {
     private void dispatchQuery(RemotingChannel channel, RemotingCommand request) {
         switch (request.code()) {
             case RequestCode.GET_BROKER_RUNTIME_INFO -> runtime.runtime(channel, request);
+            case WaystationRequestCode.PROBE -> probes.probe(channel, request);
             case RequestCode.GET_BROKER_HA_STATUS -> replication.status(channel, request);
             case RequestCode.VIEW_BROKER_STATS_DATA -> runtime.traffic(channel, request);
             case RequestCode.QUERY_CONSUME_QUEUE -> messages.entries(channel, request);

@@ -4,11 +4,13 @@ import io.waystation.broker.acl.AccessGate;
 import io.waystation.broker.acl.SeenClients;
 import io.waystation.broker.audit.AuditFilter;
 import io.waystation.broker.group.GroupEngine;
+import io.waystation.broker.probe.ProbeProcessor;
 import io.waystation.broker.rate.RateLimits;
 import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.BrokerOptions;
 import io.waystation.broker.remoting.ReaderPool;
 import io.waystation.broker.remoting.admin.ReplicationProcessor;
+import io.waystation.broker.remoting.admin.RuntimeProcessor;
 import io.waystation.broker.remoting.consume.PopProcessor;
 import io.waystation.broker.remoting.consume.PopRedelivery;
 import io.waystation.broker.remoting.consume.PullProcessor;
@@ -51,6 +53,8 @@ final class ClientServices implements AutoCloseable {
     private final PopProcessor pops;
     private final PopRedelivery redelivery;
     private final TransactionProcessor transactions;
+    private final RuntimeProcessor runtime;
+    private final ProbeProcessor probes;
 
     ClientServices(
             BrokerOptions options,
@@ -94,6 +98,10 @@ final class ClientServices implements AutoCloseable {
                         node.environment().features(),
                         timers,
                         new RateLimits(node.access(), clock, timers));
+        runtime = new RuntimeProcessor(context, engine.alarms(), engine.retention());
+        probes =
+                new ProbeProcessor(
+                        context, engine.master(), engine.jms().log(), node.environment());
         expiry = new OnDemandTimer(timers, EXPIRY_INTERVAL_NS, this::expireRequests);
         pulls =
                 new PullProcessor(
@@ -132,6 +140,8 @@ final class ClientServices implements AutoCloseable {
                         pulls,
                         pops,
                         transactions,
+                        runtime,
+                        probes,
                         new ReplicationProcessor(context, engine.master(), context.timers()),
                         jms);
         RequestHandler handler = new SiteFilter(engine.site().fence(), requests);
@@ -147,6 +157,10 @@ final class ClientServices implements AutoCloseable {
 
     Sessions sessions() {
         return sessions;
+    }
+
+    RuntimeProcessor runtime() {
+        return runtime;
     }
 
     Traffic traffic() {
@@ -217,6 +231,7 @@ final class ClientServices implements AutoCloseable {
     @Override
     public void close() {
         context.rateLimits().close();
+        probes.close();
         pulls.close();
         pops.close();
         forwarder.close();

@@ -172,6 +172,11 @@ public final class HostedGroup implements AutoCloseable {
         return Optional.ofNullable(broker).map(Broker::engine);
     }
 
+    /** Returns the open broker unless it is closing its port. Takes no lock. */
+    Optional<Broker> listeningBroker() {
+        return Optional.ofNullable(broker).filter(Broker::isListening);
+    }
+
     /** Returns the client connections of the open broker. */
     Stream<AcceptedConnection> connections() {
         return Stream.ofNullable(broker).flatMap(Broker::connections);

@@ -72,6 +72,11 @@ public final class RoutePublisher {
         return isPublished;
     }
 
+    /** Returns the floating address while this replica holds it, or else its own. Thread-safe. */
+    String masterAddress() {
+        return floating.current();
+    }
+
     /** Releases the floating address. Thread-safe; blocks. */
     void close() {
         floating.close();

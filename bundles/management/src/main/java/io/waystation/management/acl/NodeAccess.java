@@ -21,7 +21,6 @@ import io.waystation.spi.access.ClientChange;
 import io.waystation.spi.access.RateLimit;
 import io.waystation.spi.alarm.NodeAlarmSource;
 import io.waystation.spi.alarm.ReplicaAlarm;
-import io.waystation.spi.certificate.ClientCertificates;
 import io.waystation.spi.store.BackupSettings;
 import io.waystation.wire.Credentials;
 
@@ -168,7 +167,7 @@ public final class NodeAccess implements ClientAccess, NodeAlarmSource {
     }
 
     @Override
-    public ClientCertificates certificates() {
+    public NodeCertificates certificates() {
         return certificates;
     }
 

@@ -52,6 +52,10 @@ public record Alarm(Kind kind, String of, long value, long sinceMs, String subje
         NO_CONTROLLER,
         /** A broker group has no master and accepts no messages. */
         NO_MASTER,
+        /** The master on a node fails the probes of other nodes. The subject is the group. */
+        GROUP_UNAVAILABLE,
+        /** Other nodes cannot connect to a node's client port. The subject is its address. */
+        CLIENT_PORT_UNREACHABLE,
         /**
          * I/O on a node's disk has stalled. The alarm's value is the duration of the stall in
          * seconds.

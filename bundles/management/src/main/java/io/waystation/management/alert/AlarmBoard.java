@@ -108,7 +108,7 @@ public final class AlarmBoard {
 
     /** Returns the conditions that the last check found, including those not confirmed yet. */
     synchronized List<Alarm> conditions() {
-        return List.copyOf(detected.values());
+        return Stream.concat(detected.values().stream(), nodeAlarms.values().stream()).toList();
     }
 
     /** Returns the active alarms, most urgent kind first. */

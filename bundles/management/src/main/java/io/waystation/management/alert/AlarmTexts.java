@@ -56,7 +56,8 @@ final class AlarmTexts {
                                     .formatted(of, alarm.value());
             case PLUGIN ->
                     "plugin %s on node %s: %s".formatted(alarm.subject(), of, alarm.detail());
-            case NODE, DISK_STALLED -> "node " + of + ": " + alarm.detail();
+            case NODE, GROUP_UNAVAILABLE, CLIENT_PORT_UNREACHABLE, DISK_STALLED ->
+                    "node " + of + ": " + alarm.detail();
             default -> "replica " + of + ": " + alarm.detail();
         };
     }

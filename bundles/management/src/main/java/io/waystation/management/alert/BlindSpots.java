@@ -23,6 +23,8 @@ record BlindSpots(List<Alarm> conditions) {
                     Kind.REPLICA,
                     Kind.NODE,
                     Kind.PLUGIN,
+                    Kind.GROUP_UNAVAILABLE,
+                    Kind.CLIENT_PORT_UNREACHABLE,
                     Kind.DISK_FULL,
                     Kind.UNREAD_DELETED,
                     Kind.DISK_PRESSURE,
@@ -56,7 +58,7 @@ record BlindSpots(List<Alarm> conditions) {
         return switch (fault.kind()) {
             case NO_NAME_SERVER -> true;
             case NO_CONTROLLER -> OF_GROUPS.contains(alarm.kind());
-            case NO_MASTER -> OF_QUEUES.contains(alarm.kind());
+            case NO_MASTER, GROUP_UNAVAILABLE -> OF_QUEUES.contains(alarm.kind());
             case NODE_SILENT ->
                     OF_NODES.contains(alarm.kind())
                             && (alarm.of().equals(fault.of())

@@ -156,6 +156,14 @@ public final class NodeCertificates implements ClientCertificates {
         return current.ssl;
     }
 
+    /**
+     * Returns a new context that verifies a server as an application does. It has no session to
+     * resume, so its first handshake checks the server's current certificate.
+     */
+    public SSLContext strictClientContext(NodeTls tls) {
+        return TlsContexts.create(() -> rules.node, TlsContexts.strictTrustManager(tls::trusted));
+    }
+
     @Override
     public CertificateCheck check(@Nullable SSLEngine engine) {
         return new ConnectionCheck(this, engine);

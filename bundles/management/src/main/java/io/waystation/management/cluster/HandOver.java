@@ -43,6 +43,9 @@ public record HandOver(String group, String from, String to, String obstacle) {
         if (replica.drained() && !replica.electable()) {
             return name + "its node is drained";
         }
+        if (!replica.electable() && replica.inSync() && !replica.inDoubt()) {
+            return name + "it is not electable; check its client port and its alarms";
+        }
         if (!replica.electable()) {
             return name
                     + "it is not in sync; the in-sync replicas are "

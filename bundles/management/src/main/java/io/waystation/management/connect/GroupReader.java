@@ -10,6 +10,7 @@ import io.waystation.management.state.Controller;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.replication.GroupOptions;
+import io.waystation.spi.status.BrokerStatus;
 import io.waystation.wire.body.BrokerData;
 
 import org.jspecify.annotations.Nullable;
@@ -23,12 +24,12 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.BiFunction;
-import java.util.function.Function;
 
 /**
  * Builds the state of broker groups by combining the controller's records with the status that the
@@ -39,6 +40,7 @@ public final class GroupReader {
     private static final Logger LOG = LoggerFactory.getLogger(GroupReader.class);
 
     private final Cluster cluster;
+    private final BundleContext container;
     private final Controller controller;
     private final MirrorReplicas mirrors;
     private final FailingReplicas failing;
@@ -57,6 +59,7 @@ public final class GroupReader {
 
     public GroupReader(Cluster cluster, BundleContext container) {
         this.cluster = cluster;
+        this.container = container;
         controller = new Controller(container);
         mirrors = new MirrorReplicas(container);
         failing = FailingReplicas.reportedIn(container);
@@ -93,7 +96,7 @@ public final class GroupReader {
             return new Reading(view, standalone(facts), facts);
         }
         Map<String, List<ReplicaFacts>> ofSite = new TreeMap<>(facts);
-        ofSite.putAll(query(mirrors.addresses(view, facts.keySet()), Admin::brokerRuntime));
+        ofSite.putAll(queryStatus(mirrors.addresses(view, facts.keySet())));
         List<BrokerGroup> groups = new ArrayList<>();
         for (GroupRecord group : view.state().groups().values()) {
             String name = group.group().value();
@@ -109,7 +112,29 @@ public final class GroupReader {
 
     /** Fetches the status of every replica that the name servers list, by group. */
     public Map<String, List<ReplicaFacts>> queryReplicas() {
-        return queryReplicas(Admin::brokerRuntime);
+        return queryStatus(routedAddresses());
+    }
+
+    private Map<String, List<ReplicaFacts>> queryStatus(Map<String, List<String>> addresses) {
+        Admin admin = cluster.admin();
+        StatusRelay relay =
+                Optional.ofNullable(container.getServiceReference(StatusRelay.class))
+                        .map(container::getService)
+                        .orElse(null);
+        return query(addresses, (group, address) -> status(admin, relay, group, address));
+    }
+
+    private static ReplicaFacts status(
+            Admin admin, @Nullable StatusRelay relay, String group, String address) {
+        ReplicaFacts direct =
+                relay != null && relay.isClosed(group, address)
+                        ? new ReplicaFacts(address, Map.of())
+                        : queryReplicas(admin, address, Admin::brokerRuntime);
+        Map<String, String> relayed =
+                relay == null || !direct.node().isEmpty() ? Map.of() : relay.status(group, address);
+        return relayed.isEmpty()
+                ? direct
+                : new ReplicaFacts(address, BrokerStatus.decode(relayed), true);
     }
 
     /**
@@ -120,26 +145,34 @@ public final class GroupReader {
      */
     public Map<String, List<ReplicaFacts>> queryReplicas(
             BiFunction<Admin, String, Map<String, String>> request) {
+        Admin admin = cluster.admin();
+        return query(routedAddresses(), (_, address) -> queryReplicas(admin, address, request));
+    }
+
+    private Map<String, List<String>> routedAddresses() {
         Map<String, List<String>> addresses = new TreeMap<>();
         for (BrokerData broker : cluster.admin().cluster().brokers().values()) {
             addresses.put(broker.brokerName(), List.copyOf(broker.addresses().values()));
         }
-        return query(addresses, request);
+        return addresses;
     }
 
-    private Map<String, List<ReplicaFacts>> query(
-            Map<String, List<String>> addresses,
-            BiFunction<Admin, String, Map<String, String>> request) {
-        Admin admin = cluster.admin();
+    private static Map<String, List<ReplicaFacts>> query(
+            Map<String, List<String>> addresses, BiFunction<String, String, ReplicaFacts> request) {
         Map<String, List<CompletableFuture<ReplicaFacts>>> pending = new TreeMap<>();
         // Query the replicas concurrently, so that one that hangs does not delay the others.
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            Function<String, CompletableFuture<ReplicaFacts>> ask =
-                    address ->
+            BiFunction<String, String, CompletableFuture<ReplicaFacts>> ask =
+                    (group, address) ->
                             CompletableFuture.supplyAsync(
-                                    () -> queryReplicas(admin, address, request), threads);
+                                    () -> request.apply(group, address), threads);
             addresses.forEach(
-                    (group, replicas) -> pending.put(group, replicas.stream().map(ask).toList()));
+                    (group, replicas) ->
+                            pending.put(
+                                    group,
+                                    replicas.stream()
+                                            .map(address -> ask.apply(group, address))
+                                            .toList()));
         }
         Map<String, List<ReplicaFacts>> reports = new LinkedHashMap<>();
         pending.forEach(
@@ -316,7 +349,7 @@ public final class GroupReader {
                 facts.address(),
                 facts.state(),
                 standing.inSync,
-                standing.electable && !facts.isDiverged(),
+                standing.electable && !facts.isDiverged() && !facts.isRelayed(),
                 standing.drained,
                 standing.inDoubt,
                 facts.committed(),

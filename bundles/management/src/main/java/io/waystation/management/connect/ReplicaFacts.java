@@ -11,18 +11,22 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** The status that a replica has reported, together with the replica's address. Immutable. */
-public record ReplicaFacts(String address, BrokerStatus status) {
+/**
+ * The status that a replica has reported, together with the replica's address. Immutable.
+ *
+ * @param isRelayed whether its node supplied the status, because its client port did not respond
+ */
+public record ReplicaFacts(String address, BrokerStatus status, boolean isRelayed) {
 
     /** The status of a replica that does not respond. */
-    public static final ReplicaFacts NONE = new ReplicaFacts("", BrokerStatus.NONE);
+    public static final ReplicaFacts NONE = new ReplicaFacts("", BrokerStatus.NONE, false);
 
     /**
      * Creates an instance from the key-value table that a broker returns as its runtime
      * information.
      */
     public ReplicaFacts(String address, Map<String, String> table) {
-        this(address, BrokerStatus.decode(table));
+        this(address, BrokerStatus.decode(table), false);
     }
 
     public String node() {

@@ -7,6 +7,9 @@ import io.waystation.management.connect.ReplicaFacts;
 import io.waystation.management.metrics.JmsSample;
 import io.waystation.management.metrics.Series;
 import io.waystation.management.plugin.PluginExtensions;
+import io.waystation.management.probe.NodeProbes;
+import io.waystation.management.probe.Observation;
+import io.waystation.management.probe.ProbeResult;
 import io.waystation.spi.site.DisasterRecovery;
 import io.waystation.spi.status.ReplicaStatistics;
 
@@ -15,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 import java.time.InstantSource;
 import java.util.Collection;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -50,6 +54,7 @@ public final class Monitoring {
     private volatile Supplier<List<DisasterRecovery.LinkState>> links = List::of;
     private volatile Supplier<Map<String, Long>> backups = Map::of;
     private volatile Supplier<JmsSample> jms = () -> JmsSample.UNUSED;
+    private volatile @Nullable NodeProbes probes;
     private volatile Sample latest = new Sample(0, List.of(), Map.of(), Map.of(), 0, List.of());
 
     /**
@@ -90,6 +95,11 @@ public final class Monitoring {
     /** Sets the supplier of the latest JMS figures. It must not block. */
     public void watchJms(Supplier<JmsSample> source) {
         jms = source;
+    }
+
+    /** Sets the source of the availability metrics. */
+    public void watchProbes(NodeProbes source) {
+        probes = source;
     }
 
     public void update(Sample sample) {
@@ -165,6 +175,7 @@ public final class Monitoring {
                                 replicas.stream()
                                         .filter(facts -> facts.node().equals(node))
                                         .forEach(facts -> addTraffic(values, group, facts)));
+        Optional.ofNullable(probes).ifPresent(source -> addProbes(values, source));
         JmsMetrics.add(values, jms.get());
         links.get().forEach(link -> addLink(values, link));
         backups.get()
@@ -172,6 +183,18 @@ public final class Monitoring {
                         (group, timeMs) ->
                                 values.set(Metric.BACKUP_TIMESTAMP_SECONDS, group, timeMs / 1e3));
         return values;
+    }
+
+    private static void addProbes(MetricValues values, NodeProbes probes) {
+        for (Observation verdict : probes.verdicts()) {
+            String group = verdict.group();
+            if (verdict.result() == ProbeResult.AVAILABLE || verdict.result().isOutage()) {
+                values.set(Metric.GROUP_AVAILABLE, group, verdict.result().isOutage() ? 0 : 1);
+            }
+            LongSummaryStatistics outagesMs = probes.outageDurationsMs(group);
+            values.set(Metric.GROUP_OUTAGES_TOTAL, group, (double) outagesMs.getCount());
+            values.set(Metric.GROUP_OUTAGE_SECONDS_TOTAL, group, outagesMs.getSum() / 1e3);
+        }
     }
 
     private static void addLink(MetricValues values, DisasterRecovery.LinkState link) {

@@ -39,13 +39,22 @@ public record ClusterHealth(int nodesUp, int nodes, int groupsUp, int groups, bo
                                 .filter(
                                         group ->
                                                 group.acceptsWrites()
-                                                        && !lacksPrimary(group, alarms))
+                                                        && !lacksPrimary(group, alarms)
+                                                        && !failsProbes(group, alarms))
                                 .count(),
                 groups.size(),
                 !alarms.isEmpty()
                         || nodesUp < nodes.size()
                         || groups.stream()
                                 .anyMatch(group -> group.inSyncCount() < group.members().size()));
+    }
+
+    private static boolean failsProbes(BrokerGroup group, List<Alarm> alarms) {
+        return alarms.stream()
+                .anyMatch(
+                        alarm ->
+                                alarm.kind() == Alarm.Kind.GROUP_UNAVAILABLE
+                                        && alarm.subject().equals(group.name()));
     }
 
     /** At a mirror site, or a former one, a group has a master even while it accepts no writes. */

@@ -90,6 +90,10 @@ public record Finding(
                 Severity.WARNING,
                 "{1}. Clients that use the VIP channel may fail. To move the port, run: waystation"
                         + " broker-group move-port {0}"),
+        NOT_PROBED(
+                Severity.WARNING,
+                "The client port {1} of group {0} is not probed, because no other node has reached"
+                        + " it. Unless it is behind NAT, check the firewall and the certificate."),
         ALARM(Severity.ERROR, "Active alarm: {1}."),
         ADVISORY_ALARM(Severity.WARNING, "Active alarm: {1}."),
         SETTINGS_DIFFER(

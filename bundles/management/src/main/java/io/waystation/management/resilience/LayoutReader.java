@@ -16,6 +16,7 @@ import io.waystation.management.connect.Cluster;
 import io.waystation.management.connect.GroupReader;
 import io.waystation.management.connect.Replica;
 import io.waystation.management.connect.ReplicaFacts;
+import io.waystation.management.probe.NodeProbes;
 import io.waystation.management.resilience.ClusterLayout.Health;
 import io.waystation.management.resilience.ClusterLayout.Member;
 import io.waystation.management.rpc.NodeCalls;
@@ -49,6 +50,7 @@ public final class LayoutReader {
     private final Nodes.Self self;
     private final ClusterUpgrade upgrade;
     private final NodeAlarms alarms;
+    private final NodeProbes probes;
 
     public LayoutReader(
             Cluster cluster,
@@ -56,7 +58,9 @@ public final class LayoutReader {
             NodeCalls calls,
             Nodes.Self self,
             ClusterUpgrade upgrade,
-            NodeAlarms alarms) {
+            NodeAlarms alarms,
+            NodeProbes probes) {
+        this.probes = probes;
         this.alarms = alarms;
         this.cluster = cluster;
         this.groups = groups;
@@ -108,6 +112,17 @@ public final class LayoutReader {
         } catch (WaystationException noResponse) {
             return ClientCheck.UNKNOWN;
         }
+    }
+
+    /** Returns a finding for each client port whose health is unknown. */
+    List<Finding> unprobed() {
+        return probes.neverReached().stream()
+                .map(
+                        port ->
+                                Finding.Kind.NOT_PROBED
+                                        .of(port.group(), List.of(port.address()))
+                                        .withDetail("Last error: " + port.detail()))
+                .toList();
     }
 
     int featureLevel() {

@@ -81,6 +81,8 @@ final class Remedies {
             case "SECURITY_CHANGE_HELD" ->
                     "If the change is intended, run 'waystation node confirm-settings NODE'.";
             case "DISK_SLOW", "DISK_STALLED" -> "Check the disk.";
+            case "CLIENT_PORT_UNREACHABLE" -> "Check the firewall and the node's certificate.";
+            case "GROUP_UNAVAILABLE" -> "Correct that cause; see docs/probes.md.";
             case "DUPLICATE_NODE" -> "To add a node, use 'waystation node join-token', not a copy.";
             case "CLOCK_SKEW" -> "Synchronize the clocks.";
             default -> "See docs/alarms.md.";

@@ -100,6 +100,7 @@ public final class Resilience {
                     findings);
         }
         List<Finding> findings = new ArrayList<>(reader.alarms(reading.replicas()));
+        findings.addAll(reader.unprobed());
         List<String> differing = SiteWideSettings.differing(settings.read(List.of()));
         if (!differing.isEmpty()) {
             findings.add(Finding.Kind.SETTINGS_DIFFER.of("", differing));

@@ -23,6 +23,7 @@ import io.waystation.management.oidc.OpenIdConnect;
 import io.waystation.management.plugin.ClusterPorts;
 import io.waystation.management.plugin.PluginExtensions;
 import io.waystation.management.plugin.cluster.NodePlugins;
+import io.waystation.management.probe.NodeProbes;
 import io.waystation.management.proxy.TrustedProxies;
 import io.waystation.management.rpc.NodeCalls;
 import io.waystation.management.secrets.NodeSecrets;
@@ -104,6 +105,7 @@ public final class Management {
             @Reference NodeProtocols protocols,
             @Reference ClusterPorts ports,
             @Reference NodePlugins plugins,
+            @Reference NodeProbes probes,
             @Reference NodeAlarms nodeAlarms) {
         this.settings = settings;
         services =
@@ -124,6 +126,7 @@ public final class Management {
                         protocols,
                         ports,
                         plugins,
+                        probes,
                         nodeAlarms);
     }
 

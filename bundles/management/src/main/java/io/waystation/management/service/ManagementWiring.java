@@ -29,6 +29,7 @@ import io.waystation.management.plugin.ClusterPorts;
 import io.waystation.management.plugin.PluginExtensions;
 import io.waystation.management.plugin.PluginPanels;
 import io.waystation.management.plugin.cluster.NodePlugins;
+import io.waystation.management.probe.NodeProbes;
 import io.waystation.management.quarantine.QuarantineAgent;
 import io.waystation.management.restore.RestoreAgent;
 import io.waystation.management.restore.RestoreParts;
@@ -108,6 +109,7 @@ final class ManagementWiring {
             NodeProtocols protocols,
             ClusterPorts ports,
             NodePlugins plugins,
+            NodeProbes probes,
             NodeAlarms nodeAlarms) {
         Path data = Path.of(settings.data_folder());
         InstantSource clock = InstantSource.system();
@@ -248,6 +250,7 @@ final class ManagementWiring {
                         history,
                         alarms,
                         nodeAlarms,
+                        probes,
                         new Monitoring(
                                 settings.node_id(),
                                 lookup::areRolesRunning,
@@ -288,6 +291,7 @@ final class ManagementWiring {
                         clock);
         sampler.start();
         parts.monitoring().watchJms(history.traffic().jms()::latest);
+        parts.monitoring().watchProbes(probes);
         parts.monitoring().watchBackups(clusterBackups::newestVerifiedMs);
         clusterBackups.start();
         plugins.start(shared.keyValues(), new GroupReader(cluster, context), guard);

@@ -50,6 +50,7 @@ import io.waystation.management.oidc.OidcConfiguration;
 import io.waystation.management.plugin.PluginActions;
 import io.waystation.management.plugin.Plugins;
 import io.waystation.management.plugin.cluster.ClusterPlugins;
+import io.waystation.management.probe.Availability;
 import io.waystation.management.quarantine.Quarantines;
 import io.waystation.management.quota.Quotas;
 import io.waystation.management.resilience.Resilience;
@@ -244,6 +245,10 @@ public final class Operator {
 
     public RetentionActions retention() {
         return new RetentionActions(context, cluster);
+    }
+
+    public Availability availability() {
+        return features.availability;
     }
 
     public Alarms alarms() {

@@ -25,6 +25,7 @@ import io.waystation.management.plugin.ClusterPorts;
 import io.waystation.management.plugin.PluginExtensions;
 import io.waystation.management.plugin.PluginPanels;
 import io.waystation.management.plugin.cluster.NodePlugins;
+import io.waystation.management.probe.NodeProbes;
 import io.waystation.management.quarantine.QuarantineAgent;
 import io.waystation.management.resilience.LayoutReader;
 import io.waystation.management.restore.RestoreAgent;
@@ -73,6 +74,7 @@ record OperatorParts(
         HistoryStore history,
         AlarmBoard alarms,
         NodeAlarms nodeAlarms,
+        NodeProbes probes,
         Monitoring monitoring,
         PluginExtensions extensions,
         PluginPanels panels,
@@ -109,6 +111,12 @@ record OperatorParts(
 
     LayoutReader layouts() {
         return new LayoutReader(
-                cluster, new GroupReader(cluster, container), nodeCalls, self, upgrade, nodeAlarms);
+                cluster,
+                new GroupReader(cluster, container),
+                nodeCalls,
+                self,
+                upgrade,
+                nodeAlarms,
+                probes);
     }
 }

@@ -37,6 +37,7 @@ import io.waystation.management.oidc.OidcConfiguration;
 import io.waystation.management.plugin.PluginActions;
 import io.waystation.management.plugin.Plugins;
 import io.waystation.management.plugin.cluster.ClusterPlugins;
+import io.waystation.management.probe.Availability;
 import io.waystation.management.quarantine.Quarantines;
 import io.waystation.management.quota.Quotas;
 import io.waystation.management.resilience.DisasterCheck;
@@ -84,6 +85,7 @@ final class UserFeatures {
     final History history;
     final LinkRights jmsLinks;
     final Alarms alarms;
+    final Availability availability;
     final ClusterSettings settings;
     final Quarantines quarantines;
     final Sites sites;
@@ -150,6 +152,7 @@ final class UserFeatures {
         restores = new Restores(context, parts.restores());
         history = new History(context, parts.history());
         jmsLinks = parts.jmsLinks(session);
+        availability = new Availability(context, parts.probes());
         alarms = new Alarms(context, parts.alarms(), parts.shared());
         settings = new ClusterSettings(context, parts.shared());
         quarantines = new Quarantines(context, parts.quarantine(), parts.nodeCalls(), known);

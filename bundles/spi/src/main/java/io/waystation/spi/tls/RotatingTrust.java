@@ -19,12 +19,14 @@ import javax.net.ssl.X509ExtendedTrustManager;
  */
 final class RotatingTrust extends X509ExtendedTrustManager {
     private final Supplier<List<X509Certificate>> trusted;
+    private final boolean isStrict;
 
     private interface Validation {
         void run(X509ExtendedTrustManager pkix) throws CertificateException;
     }
 
-    RotatingTrust(Supplier<List<X509Certificate>> trusted) {
+    RotatingTrust(Supplier<List<X509Certificate>> trusted, boolean isStrict) {
+        this.isStrict = isStrict;
         this.trusted = trusted;
     }
 
@@ -33,7 +35,11 @@ final class RotatingTrust extends X509ExtendedTrustManager {
         if (anchors.isEmpty()) {
             throw new CertificateException("No certificate is trusted");
         }
-        if (!anchors.contains(chain[0])) {
+        if (isStrict) {
+            // PKIX ignores the dates of a certificate that is itself an anchor.
+            chain[0].checkValidity();
+        }
+        if (isStrict || !anchors.contains(chain[0])) {
             validation.run(pkix(anchors));
         }
     }

@@ -59,6 +59,11 @@ public final class TlsContexts {
      * given certificates as trust anchors.
      */
     public static X509TrustManager trustManager(Supplier<List<X509Certificate>> trusted) {
-        return new RotatingTrust(trusted);
+        return new RotatingTrust(trusted, false);
+    }
+
+    /** Like {@link #trustManager}, but verifies the host name and the dates of every peer. */
+    public static X509TrustManager strictTrustManager(Supplier<List<X509Certificate>> trusted) {
+        return new RotatingTrust(trusted, true);
     }
 }

@@ -77,6 +77,14 @@ final class SwitchedCluster implements AutoCloseable {
         nodes.get(host).destroyForcibly().waitFor();
     }
 
+    /** Drops or passes the packets of one TCP port of a host, as a firewall does. */
+    void setPortClosed(int host, int port, boolean isClosed) throws Exception {
+        network.run(
+                host,
+                "ip rule %s ipproto tcp sport %d blackhole"
+                        .formatted(isClosed ? "add" : "delete", port));
+    }
+
     /** Starts a node after a kill or a power loss. */
     void restart(int host) throws Exception {
         network.run(0, "ip link set port" + host + " master eth0");

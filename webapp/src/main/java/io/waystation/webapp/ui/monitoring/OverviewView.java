@@ -49,6 +49,7 @@ public final class OverviewView extends LiveView<List<Runnable>> {
     private final Charts charts =
             new Charts(Measure.MESSAGES_IN, Measure.MESSAGES_OUT, Measure.LATENCY);
     private final LaggingGroups lagging = new LaggingGroups();
+    private final AvailabilityPanel availability = new AvailabilityPanel();
     private final RecentEvents events = new RecentEvents();
     private final ResiliencePanel resilience = new ResiliencePanel(this, 1);
 
@@ -64,6 +65,7 @@ public final class OverviewView extends LiveView<List<Runnable>> {
                 resilience,
                 new Panel(getTranslation("overview.topology"), picture),
                 charts,
+                availability,
                 Panel.row(
                         new Panel(getTranslation("overview.lagging"), lagging),
                         new Panel(getTranslation("overview.events"), events)));
@@ -163,6 +165,7 @@ public final class OverviewView extends LiveView<List<Runnable>> {
         updates.add(() -> alarms.show(active, this::remedy));
         updates.add(update(charts.load(operator), charts::show));
         updates.add(update(operator.history().jms(), figures::showJms));
+        updates.add(update(AvailabilityPanel.load(operator), availability::show));
         updates.add(figures::clear);
         boolean areAlarmsClear = operator.alarms().count() == 0;
         try {

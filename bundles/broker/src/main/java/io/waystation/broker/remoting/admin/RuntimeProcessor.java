@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /**
@@ -56,12 +57,7 @@ public final class RuntimeProcessor {
                 channel,
                 request,
                 () -> {
-                    Map<String, String> table = new LinkedHashMap<>();
-                    addTraffic(table);
-                    addStore(table);
-                    addQueueMetrics(table);
-                    addReplica(table);
-                    alarms.list().forEach(alarm -> alarm.addTo(table));
+                    Map<String, String> table = table();
                     if (request.optionalBoolean("stateDigest", false)) {
                         addStateDigest(table);
                     }
@@ -83,6 +79,25 @@ public final class RuntimeProcessor {
                             request.response(ResponseCode.SUCCESS)
                                     .withBody(TextTable.encode(table)));
                 });
+    }
+
+    /** Reads the runtime statistics on a reader thread. They are empty if its queue is full. */
+    public CompletableFuture<Map<String, String>> status() {
+        CompletableFuture<Map<String, String>> status = new CompletableFuture<>();
+        if (!context.readers().execute(() -> status.complete(table()))) {
+            status.complete(Map.of());
+        }
+        return status;
+    }
+
+    private Map<String, String> table() {
+        Map<String, String> table = new LinkedHashMap<>();
+        addTraffic(table);
+        addStore(table);
+        addQueueMetrics(table);
+        addReplica(table);
+        alarms.list().forEach(alarm -> alarm.addTo(table));
+        return table;
     }
 
     private void addTraffic(Map<String, String> table) {

@@ -46,6 +46,15 @@ public record ClientProfile(
     private static final ClientProfile SILENT =
             new ClientProfile("remoting", "", "", "", "", List.of());
 
+    /** Marks a connection that has sent a probe. */
+    private record Probing() {}
+
+    /** Returns whether a connection has sent probes and nothing else. Thread-safe. */
+    public static boolean isProbe(RemotingChannel channel) {
+        return channel.attribute(Probing.class) != null
+                && channel.attribute(ClientProfile.class) == null;
+    }
+
     /** Returns the profile of a connection. Thread-safe. */
     public static ClientProfile of(RemotingChannel channel) {
         return Objects.requireNonNullElse(channel.attribute(ClientProfile.class), SILENT);
@@ -57,6 +66,10 @@ public record ClientProfile(
      */
     public static void observe(
             RemotingChannel channel, RemotingCommand request, ClientAccess access) {
+        if (request.code() == WaystationRequestCode.PROBE) {
+            channel.attach(Probing.class, new Probing());
+            return;
+        }
         ClientProfile known = channel.attribute(ClientProfile.class);
         if (known != null
                 && request.code() != RequestCode.HEART_BEAT

@@ -1,0 +1,116 @@
+package io.waystation.management.probe;
+
+import io.waystation.wire.body.BrokerData;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
+
+/** Probes the replicas in one group's route, except this node's own. Not thread-safe. */
+final class GroupProbe implements AutoCloseable {
+    private static final long MASTER_ID = 0;
+
+    /** A floating address that moves to another node is a new target. */
+    private record Target(String node, String address) {}
+
+    private final String group;
+    private final String self;
+    private final PortProbe.Shared shared;
+    private final Map<Target, PortProbe> ports = new HashMap<>();
+    private @Nullable Target master;
+    private long routeNs;
+
+    /** When a route last led to a master; empty if none has yet, as in a group that is starting. */
+    private OptionalLong masterSeenNs = OptionalLong.empty();
+
+    private long masterSeenMs;
+    private boolean hasPortFault;
+
+    GroupProbe(String group, String self, PortProbe.Shared shared) {
+        this.group = group;
+        this.self = self;
+        this.shared = shared;
+    }
+
+    /** Starts and stops probes as the route requires. */
+    void follow(RouteProbe.Routes routes, ProbeReports reports) {
+        Map<Long, Target> targets = new HashMap<>();
+        BrokerData route = routes.groups().get(group);
+        if (route != null) {
+            route.addresses()
+                    .forEach(
+                            (id, address) ->
+                                    targets.put(
+                                            id,
+                                            new Target(reports.nodeAt(group, address), address)));
+        }
+        master = targets.get(MASTER_ID);
+        routeNs = routes.atNs();
+        ports.forEach(
+                (target, port) -> {
+                    if (!targets.containsValue(target)) {
+                        port.close();
+                    }
+                });
+        ports.keySet().retainAll(targets.values());
+        for (Target target : targets.values()) {
+            if (!target.node.equals(self)) {
+                ports.computeIfAbsent(
+                        target, _ -> new PortProbe(group, target.node, target.address, shared));
+            }
+        }
+        if (!lacksMaster()) {
+            masterSeenNs = OptionalLong.of(System.nanoTime());
+            masterSeenMs = shared.clock().wallMs();
+        }
+        reconnectAfterNewFault();
+    }
+
+    /** A fault that spares open connections, such as an expired CA, may affect every replica. */
+    private void reconnectAfterNewFault() {
+        boolean hadPortFault = hasPortFault;
+        hasPortFault = ports().anyMatch(port -> port.latest().result().isPortFault());
+        if (hasPortFault && !hadPortFault) {
+            ports().forEach(PortProbe::reconnect);
+        }
+    }
+
+    Stream<PortProbe> ports() {
+        return ports.values().stream();
+    }
+
+    private Optional<Observation> ofMaster() {
+        return Optional.ofNullable(master).map(ports::get).map(PortProbe::latest);
+    }
+
+    private boolean lacksMaster() {
+        return master == null
+                || ofMaster().filter(port -> port.result() == ProbeResult.NO_MASTER).isPresent();
+    }
+
+    /** Returns what a client on this node would experience; empty if this node cannot tell. */
+    Optional<Observation> result() {
+        if (!lacksMaster()) {
+            return ofMaster();
+        }
+        if (masterSeenNs.isEmpty()) {
+            return Optional.empty();
+        }
+        // After a hand-over, the route and the new master's result can each be one interval old.
+        boolean isConfirmed =
+                routeNs - masterSeenNs.getAsLong()
+                        > PortProbe.INTERVAL.toNanos() + FailureStreak.CONFIRM_NS;
+        Observation pending = Observation.notProbed(group);
+        return Optional.of(
+                isConfirmed ? pending.with(ProbeResult.NO_MASTER, "", masterSeenMs) : pending);
+    }
+
+    @Override
+    public void close() {
+        ports().forEach(PortProbe::close);
+    }
+}
