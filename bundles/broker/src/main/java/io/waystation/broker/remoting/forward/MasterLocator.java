@@ -4,8 +4,10 @@ import io.waystation.broker.group.command.Refusal;
 import io.waystation.broker.group.site.SiteGate;
 import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.BrokerOptions;
+import io.waystation.spi.NodeId;
 import io.waystation.spi.route.BrokerRoute;
 
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -72,9 +74,15 @@ final class MasterLocator {
         if (site.fence().readRefusal() != null) {
             return true;
         }
-        return !context.replica().isMaster()
-                && !context.replica().status().inSync().contains(context.options().node())
-                && !address().isEmpty();
+        return !context.replica().isMaster() && !isInSync() && !address().isEmpty();
+    }
+
+    private boolean isInSync() {
+        // A removed replica may not learn that it has left the in-sync set.
+        NodeId self = context.options().node();
+        List<NodeId> members = context.options().topology().members();
+        return (members.isEmpty() || members.contains(self))
+                && context.replica().status().inSync().contains(self);
     }
 
     private Stream<BrokerRoute> replicas() {
