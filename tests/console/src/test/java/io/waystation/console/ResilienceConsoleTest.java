@@ -22,12 +22,14 @@ final class ResilienceConsoleTest {
         Browser.assumeInstalled();
         try (ThreeNodes nodes = new ThreeNodes(1, "sync", Map.of())) {
             nodes.start();
+            nodes.run("n1", "config", "set", "cluster.failureDetectionMs=5s");
             nodes.run("n1", "topic", "create", "orders");
             try (Browser browser =
                     Browser.open(nodes.cluster().consoleUrl("n1").orElseThrow(), "en-US")) {
                 ConsoleNode.setUp(browser, nodes.home("n1"));
                 browser.go("/add-node");
                 browser.seeText("#resilience", "fails to send for up to 30 s");
+                browser.seeText("#resilience", "replaced after about 6 s");
                 browser.picture("client-advice");
                 browser.click("#spread-cluster");
                 browser.seeText("#preview", "Create broker group g3");

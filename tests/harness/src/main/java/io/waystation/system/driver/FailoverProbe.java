@@ -6,18 +6,23 @@ import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
 import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
 import org.apache.rocketmq.client.exception.MQBrokerException;
 import org.apache.rocketmq.client.exception.MQClientException;
+import org.apache.rocketmq.client.impl.MQClientAPIImpl;
 import org.apache.rocketmq.client.impl.MQClientManager;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.remoting.exception.RemotingException;
+import org.apache.rocketmq.remoting.netty.NettyRemotingClient;
 
+import java.lang.reflect.Field;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A process that runs a producer and a push consumer with default settings for each topic. Its
- * arguments are the name servers, and the topics separated by commas. It prints {@code TOPIC EVENT
- * KEY EPOCH ms} for each message, and stops sending after 20,000 of each kind.
+ * A process that runs a plain producer, an ordered producer and a push consumer with default
+ * settings for each topic. Its arguments are the name servers, and the topics separated by commas.
+ * It prints {@code TOPIC EVENT KEY EPOCH ms} for each message, and stops sending after 20,000 of
+ * each kind.
  */
 public final class FailoverProbe {
     private static final int SENDS = 20_000;
@@ -40,30 +45,48 @@ public final class FailoverProbe {
         }
     }
 
-    private static void start(String nameServers, String topic) throws MQClientException {
+    private static void start(String nameServers, String topic) throws Exception {
         // A client chooses a name server at random and keeps it. These learn of the others only
         // once they are connected, so that a test knows their choice.
         String first = nameServers.split(";", -1)[0];
         DefaultMQPushConsumer consumer = startConsumer(first, topic);
-        DefaultMQProducer producer = new DefaultMQProducer(topic + "-producers");
-        producer.setNamesrvAddr(first);
-        // A distinct instance name gives the producer its own connections. If it shared the
-        // consumer's connection, a failed send would detect a dead connection earlier than the
-        // consumer alone would.
-        producer.setInstanceName(topic + "-producer");
-        producer.start();
-        producer.fetchPublishMessageQueues(topic);
-        for (ClientConfig client : new ClientConfig[] {consumer, producer}) {
-            MQClientManager.getInstance()
-                    .getOrCreateMQClientInstance(client)
-                    .getMQClientAPIImpl()
-                    .updateNameServerAddressList(nameServers);
+        DefaultMQProducer plain = startProducer(first, topic, "plain");
+        DefaultMQProducer ordered = startProducer(first, topic, "ordered");
+        for (ClientConfig client : new ClientConfig[] {consumer, plain, ordered}) {
+            addNameServers(client, nameServers, first);
         }
         print(topic, "started", "0");
-        Sender ordered =
-                message -> producer.send(message, (queues, sent, key) -> queues.get(0), "key");
-        new Thread(() -> sendAll(topic, "", producer::send)).start();
-        new Thread(() -> sendAll(topic, "ordered-", ordered)).start();
+        Sender byKey =
+                message -> ordered.send(message, (queues, sent, key) -> queues.get(0), "key");
+        new Thread(() -> sendAll(topic, "", plain::send)).start();
+        new Thread(() -> sendAll(topic, "ordered-", byKey)).start();
+    }
+
+    /** Leaves a client as if it had chosen its name server from the whole list. */
+    private static void addNameServers(ClientConfig client, String all, String chosen)
+            throws ReflectiveOperationException {
+        MQClientAPIImpl api =
+                MQClientManager.getInstance()
+                        .getOrCreateMQClientInstance(client)
+                        .getMQClientAPIImpl();
+        api.updateNameServerAddressList(all);
+        // Otherwise the next server in turn could be the same one again.
+        Field index = NettyRemotingClient.class.getDeclaredField("namesrvIndex");
+        index.setAccessible(true);
+        ((AtomicInteger) index.get(api.getRemotingClient()))
+                .set(api.getNameServerAddressList().indexOf(chosen));
+    }
+
+    private static DefaultMQProducer startProducer(String nameServer, String topic, String name)
+            throws MQClientException {
+        DefaultMQProducer producer = new DefaultMQProducer(topic + "-" + name);
+        producer.setNamesrvAddr(nameServer);
+        // A distinct instance name gives the producer its own connections. On a shared one, each
+        // client's timeout would make the others detect a dead connection early.
+        producer.setInstanceName(topic + "-" + name);
+        producer.start();
+        producer.fetchPublishMessageQueues(topic);
+        return producer;
     }
 
     private static void sendAll(String topic, String kind, Sender sender) {

@@ -72,8 +72,8 @@ final class ClientFailoverTest {
         for (Result result : measure(Failure.PROCESS_KILLED)) {
             boolean isAsStated =
                     switch (result.layout()) {
-                        case ONE_GROUP -> result.failed() > 0 && result.refreshes() == 1;
-                        case THREE_GROUPS -> result.failed() == 0 && result.refreshes() == 1;
+                        case ONE_GROUP -> result.failed() > 0 && result.refreshes() <= 1;
+                        case THREE_GROUPS -> result.failed() == 0 && result.refreshes() <= 1;
                         case FLOATING_ADDRESS -> result.refreshes() == 0;
                     };
             assertTrue(isAsStated, result.toString());

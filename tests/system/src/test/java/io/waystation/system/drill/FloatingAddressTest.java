@@ -65,7 +65,7 @@ final class FloatingAddressTest {
         }
         // Delivery does not imply this: a consumer that refreshed its route during the election
         // reads from a slave until its next refresh.
-        await().until(() -> cluster.connectionsToFloatingAddress() >= 2L * clients.size());
+        await().until(() -> cluster.connectionsToFloatingAddress() >= 3L * clients.size());
         if (failure != Failure.PARTITIONED_FROM_PEERS) {
             cluster.restart(master);
         }
