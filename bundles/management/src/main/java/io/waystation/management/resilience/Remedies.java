@@ -62,6 +62,8 @@ final class Remedies {
             case "ELECTED_WITHOUT_REPLICA" ->
                     "If that node is lost, run 'waystation broker-group remove-replica %s NODE'."
                             .formatted(group);
+            case "REPEATED_ELECTIONS" ->
+                    "Change it with 'waystation config set cluster.failureDetectionMs=TIME'.";
             case "REPLICA_DAMAGED", "REPLICA_DIVERGED" ->
                     "Check the disk. A healthy replica rebuilds this one; without one, restore a"
                             + " backup.";

@@ -88,6 +88,7 @@ class ResilienceCheckTest {
         assertEquals("ERROR", severityOfNodeAlarm("KIND_OF_A_LATER_RELEASE"));
         assertEquals("WARNING", severityOfNodeAlarm("QUARANTINE"));
         assertEquals("WARNING", severityOfNodeAlarm("DR_LINK"));
+        assertEquals("WARNING", severityOfNodeAlarm("REPEATED_ELECTIONS"));
         assertEquals("ERROR", severityOfNodeAlarm("DR_SPLIT_BRAIN"));
     }
 
