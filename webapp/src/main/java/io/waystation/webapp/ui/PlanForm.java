@@ -9,6 +9,7 @@ import com.vaadin.flow.component.html.Paragraph;
 
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.topology.TopologyPlan;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -33,7 +34,20 @@ public final class PlanForm {
      * @param steps what the change does, in the user's language
      * @param obstacles the server's reasons to reject it; empty if it is possible
      */
-    public record Plan(List<String> steps, List<String> obstacles) {}
+    public record Plan(List<String> steps, List<String> obstacles) {
+        /** Translates the steps of a topology change. */
+        public static Plan of(ConsoleView view, TopologyPlan plan) {
+            return new Plan(
+                    plan.steps().stream()
+                            .map(
+                                    step ->
+                                            view.getTranslation(
+                                                    "topology.step." + step.kind(),
+                                                    step.arguments().toArray()))
+                            .toList(),
+                    plan.obstacles());
+        }
+    }
 
     /**
      * A change, bound to a snapshot of the form's values.

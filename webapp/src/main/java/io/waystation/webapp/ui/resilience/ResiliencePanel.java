@@ -15,7 +15,6 @@ import io.waystation.management.service.Operator;
 import io.waystation.management.topology.ClusterSpread;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.CurrentUser;
-import io.waystation.webapp.ui.topology.TopologyForms;
 
 import org.jspecify.annotations.Nullable;
 
@@ -49,7 +48,7 @@ public final class ResiliencePanel extends HorizontalLayout {
         this.nodesMin = nodesMin;
         repair = view.button("repair-cluster", () -> new RepairForm(view).open());
         repair.setVisible(false);
-        spread = view.button("spread-cluster", () -> new TopologyForms(view).spreadCluster());
+        spread = view.button("spread-cluster", () -> new SpreadForm(view).open());
         setId("resilience");
         setWidthFull();
         setVisible(nodesMin <= 1);

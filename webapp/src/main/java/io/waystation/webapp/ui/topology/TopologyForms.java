@@ -4,14 +4,12 @@ import com.vaadin.flow.component.Component;
 import com.vaadin.flow.component.HasLabel;
 import com.vaadin.flow.component.checkbox.Checkbox;
 import com.vaadin.flow.component.checkbox.CheckboxGroup;
-import com.vaadin.flow.component.combobox.MultiSelectComboBox;
 import com.vaadin.flow.component.html.H3;
 import com.vaadin.flow.component.select.Select;
 import com.vaadin.flow.component.textfield.IntegerField;
 import com.vaadin.flow.component.textfield.TextField;
 
 import io.waystation.management.setup.NodeReplacement;
-import io.waystation.management.topology.ClusterSpread;
 import io.waystation.management.topology.GroupLifecycle;
 import io.waystation.management.topology.InstalledStrategy;
 import io.waystation.management.topology.NodeLifecycle;
@@ -25,7 +23,6 @@ import io.waystation.webapp.ui.PlanForm;
 import io.waystation.webapp.ui.setup.JoinTokenPanel;
 
 import java.util.List;
-import java.util.Set;
 import java.util.function.Supplier;
 
 /**
@@ -78,20 +75,6 @@ public final class TopologyForms {
                         request(
                                 () -> groups.previewSpreadTopics(group.name()),
                                 () -> groups.spreadTopics(group.name())));
-    }
-
-    public void spreadCluster() {
-        ClusterSpread spread = view.operator().clusterSpread();
-        MultiSelectComboBox<String> field = labelled(new MultiSelectComboBox<>(), "topics");
-        field.setItems(spread.candidates());
-        field.setHelperText(view.getTranslation("topology.topicsHelp"));
-        open(
-                "spread-cluster",
-                List.of(field),
-                () -> {
-                    Set<String> topics = Set.copyOf(field.getValue());
-                    return request(() -> spread.preview(topics), () -> spread.spread(topics));
-                });
     }
 
     public void movePort(GroupEntry group) {
@@ -165,7 +148,7 @@ public final class TopologyForms {
                 .open(
                         () ->
                                 new PlanForm.Request<>(
-                                        () -> translate(replacement.preview(node)),
+                                        () -> PlanForm.Plan.of(view, replacement.preview(node)),
                                         () -> replacement.replace(node)),
                         token ->
                                 new Form(view, view.getTranslation("button.replace-node"))
@@ -196,19 +179,7 @@ public final class TopologyForms {
 
     private PlanForm.Request<TopologyPlan> request(
             Supplier<TopologyPlan> preview, Supplier<TopologyPlan> apply) {
-        return new PlanForm.Request<>(() -> translate(preview.get()), apply);
-    }
-
-    private PlanForm.Plan translate(TopologyPlan plan) {
-        return new PlanForm.Plan(
-                plan.steps().stream()
-                        .map(
-                                step ->
-                                        view.getTranslation(
-                                                "topology.step." + step.kind(),
-                                                step.arguments().toArray()))
-                        .toList(),
-                plan.obstacles());
+        return new PlanForm.Request<>(() -> PlanForm.Plan.of(view, preview.get()), apply);
     }
 
     /** Names the group or node on which a dialog acts. */
