@@ -28,7 +28,7 @@ final class GroupProbe implements AutoCloseable {
     private OptionalLong masterSeenNs = OptionalLong.empty();
 
     private long masterSeenMs;
-    private boolean hasPortFault;
+    private boolean isMasterFailing;
 
     GroupProbe(String group, String self, PortProbe.Shared shared) {
         this.group = group;
@@ -63,20 +63,32 @@ final class GroupProbe implements AutoCloseable {
                         target, _ -> new PortProbe(group, target.node, target.address, shared));
             }
         }
-        if (!lacksMaster()) {
+        if (lacksMaster()) {
+            masterPort().ifPresent(PortProbe::wake);
+        } else {
             masterSeenNs = OptionalLong.of(System.nanoTime());
             masterSeenMs = shared.clock().wallMs();
         }
-        reconnectAfterNewFault();
+        retestSlavesIfMasterFails();
     }
 
-    /** A fault that spares open connections, such as an expired CA, may affect every replica. */
-    private void reconnectAfterNewFault() {
-        boolean hadPortFault = hasPortFault;
-        hasPortFault = ports().anyMatch(port -> port.latest().result().isPortFault());
-        if (hasPortFault && !hadPortFault) {
-            ports().forEach(PortProbe::reconnect);
+    /** The master's fault may affect its successors too, even if their open connections work. */
+    private void retestSlavesIfMasterFails() {
+        boolean wasFailing = isMasterFailing;
+        isMasterFailing = masterPort().filter(PortProbe::isFailing).isPresent();
+        if (isMasterFailing && !wasFailing) {
+            ports.forEach(
+                    (target, port) -> {
+                        if (!target.equals(master)) {
+                            port.reconnect();
+                            port.wake();
+                        }
+                    });
         }
+    }
+
+    Optional<PortProbe> masterPort() {
+        return Optional.ofNullable(master).map(ports::get);
     }
 
     Stream<PortProbe> ports() {
@@ -84,7 +96,7 @@ final class GroupProbe implements AutoCloseable {
     }
 
     private Optional<Observation> ofMaster() {
-        return Optional.ofNullable(master).map(ports::get).map(PortProbe::latest);
+        return masterPort().map(PortProbe::latest);
     }
 
     private boolean lacksMaster() {

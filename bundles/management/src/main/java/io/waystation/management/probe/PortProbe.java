@@ -4,8 +4,11 @@ import io.waystation.spi.env.NodeClock;
 import io.waystation.wire.net.RemotingClient;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Probes one address repeatedly, on a virtual thread, until it is closed. Thread-safe. */
@@ -15,8 +18,8 @@ final class PortProbe implements AutoCloseable {
     /** The interval after a failure, which finds its confirmation and its end sooner. */
     private static final Duration RETRY = Duration.ofMillis(500);
 
-    /** The interval for an address that may never respond. */
-    private static final Duration SLOW_RETRY = Duration.ofSeconds(10);
+    /** The interval for a slave, and for an address that may never respond. */
+    private static final Duration LONG_INTERVAL = Duration.ofSeconds(10);
 
     /**
      * What all probes of a node share.
@@ -34,7 +37,9 @@ final class PortProbe implements AutoCloseable {
     private final Shared shared;
     private final Thread thread = Thread.ofVirtual().unstarted(this::run);
     private final AtomicBoolean mustReconnect = new AtomicBoolean();
+    private final Semaphore wakeUps = new Semaphore(0);
     private volatile Observation latest;
+    private volatile boolean isFailing;
 
     // These are confined to the thread.
     private final FailureStreak streak = new FailureStreak();
@@ -51,6 +56,16 @@ final class PortProbe implements AutoCloseable {
         return latest;
     }
 
+    /** Returns whether the latest probe has failed, even if that is not confirmed. */
+    boolean isFailing() {
+        return isFailing;
+    }
+
+    /** Ends the pause before the next probe. */
+    void wake() {
+        wakeUps.release();
+    }
+
     /** Makes the next probe use a new connection. */
     void reconnect() {
         mustReconnect.set(true);
@@ -63,7 +78,9 @@ final class PortProbe implements AutoCloseable {
                     connection.close();
                 }
                 probe(connection);
-                Thread.sleep(pause());
+                if (wakeUps.tryAcquire(pause().toNanos(), TimeUnit.NANOSECONDS)) {
+                    wakeUps.drainPermits();
+                }
             }
         } catch (InterruptedException closed) {
             Thread.currentThread().interrupt();
@@ -72,7 +89,7 @@ final class PortProbe implements AutoCloseable {
 
     private Duration pause() {
         return switch (latest.result()) {
-            case NEVER_REACHED -> SLOW_RETRY;
+            case NO_MASTER, NEVER_REACHED -> LONG_INTERVAL;
             // Each attempt costs a handshake.
             case CERTIFICATE_REJECTED -> INTERVAL;
             default -> streak.isFailing() ? RETRY : INTERVAL;
@@ -89,20 +106,23 @@ final class PortProbe implements AutoCloseable {
         if (attempt.result().isResponse()) {
             shared.reached.add(latest.address());
         }
-        streak.add(attempt.result(), beganNs, System.nanoTime(), reportedNs)
-                .ifPresent(result -> confirm(result, attempt.detail()));
-    }
-
-    private void confirm(ProbeResult result, String detail) {
         Observation before = latest;
-        latest =
-                before.with(
-                        shared.reached.contains(before.address())
-                                ? result
-                                : ProbeResult.NEVER_REACHED,
-                        detail,
-                        streak.isFailing() ? sinceMs : 0);
-        if (latest.result() != before.result()) {
+        boolean wasFailing = isFailing;
+        Optional<ProbeResult> confirmed =
+                streak.add(attempt.result(), beganNs, System.nanoTime(), reportedNs);
+        isFailing = streak.isFailing();
+        if (confirmed.isPresent()) {
+            boolean wasReached = shared.reached.contains(before.address());
+            latest =
+                    before.with(
+                            wasReached ? confirmed.get() : ProbeResult.NEVER_REACHED,
+                            attempt.detail(),
+                            isFailing ? sinceMs : 0);
+        } else if (before.result() == ProbeResult.NO_MASTER) {
+            // One failure is enough for a slave not to count as better than its master.
+            latest = before.with(ProbeResult.NOT_PROBED, "", 0);
+        }
+        if (latest.result() != before.result() || isFailing != wasFailing) {
             shared.onChange.run();
         }
     }

@@ -21,8 +21,8 @@ import javax.net.ssl.SSLContext;
 
 /** Runs this node's probes and owns their connections. Not thread-safe. */
 final class Prober implements AutoCloseable {
-    /** One connection is renewed at this interval, which bounds the cost of TLS handshakes. */
-    private static final long RECONNECT_NS = TimeUnit.SECONDS.toNanos(10);
+    /** One master is reconnected at this interval, which bounds the cost of TLS handshakes. */
+    private static final long RECONNECT_NS = TimeUnit.SECONDS.toNanos(20);
 
     private final NodeTransport transport;
 
@@ -78,16 +78,23 @@ final class Prober implements AutoCloseable {
             shared.reached().clear();
         }
         routes.latest().ifPresentOrElse(latest -> follow(latest, served), () -> retain(List.of()));
-        List<PortProbe> ports = groups.values().stream().flatMap(GroupProbe::ports).toList();
-        if (!ports.isEmpty() && System.nanoTime() - reconnectedNs >= RECONNECT_NS) {
-            reconnectedNs = System.nanoTime();
-            turn = (turn + 1) % ports.size();
-            ports.get(turn).reconnect();
+        if (System.nanoTime() - reconnectedNs >= RECONNECT_NS) {
+            reconnectNextMaster();
         }
         return new ProbeReport(
                 endpoints,
-                ports.stream().map(PortProbe::latest).toList(),
+                groups.values().stream().flatMap(GroupProbe::ports).map(PortProbe::latest).toList(),
                 groups.values().stream().flatMap(group -> group.result().stream()).toList());
+    }
+
+    private void reconnectNextMaster() {
+        reconnectedNs = System.nanoTime();
+        List<PortProbe> masters =
+                groups.values().stream().flatMap(group -> group.masterPort().stream()).toList();
+        if (!masters.isEmpty()) {
+            turn = (turn + 1) % masters.size();
+            masters.get(turn).reconnect();
+        }
     }
 
     private void follow(RouteProbe.Routes latest, List<String> served) {

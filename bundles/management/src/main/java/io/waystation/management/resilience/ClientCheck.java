@@ -41,7 +41,7 @@ record ClientCheck(ClusterLayout layout, Map<String, Master> masters, Set<Set<St
         replicas.forEach(
                 (group, reports) -> {
                     ReplicaFacts newest = GroupReader.newest(reports);
-                    if (newest.state() == Replica.State.MASTER) {
+                    if (newest.state() == Replica.State.MASTER && !newest.isRelayed()) {
                         masters.put(group, new Master(newest.node(), newest.address()));
                     }
                 });

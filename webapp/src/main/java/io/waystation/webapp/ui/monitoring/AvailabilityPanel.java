@@ -33,6 +33,7 @@ final class AvailabilityPanel extends Div {
 
     AvailabilityPanel() {
         setId("availability");
+        setWidthFull();
         groups.setWrap(true);
         outages.setId("outages");
         outages.getStyle().setMarginTop("var(--lumo-space-s)");
