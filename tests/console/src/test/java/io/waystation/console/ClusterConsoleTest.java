@@ -16,6 +16,9 @@ import io.waystation.system.client.ClientVersion;
 import io.waystation.system.client.Outgoing;
 import io.waystation.system.client.Producer;
 import io.waystation.system.client.RocketClient;
+import io.waystation.system.drill.MasterRoutes;
+import io.waystation.system.wire.RawConnection;
+import io.waystation.wire.RequestCode;
 import io.waystation.wire.body.TopicConfig;
 
 import org.junit.jupiter.api.AfterEach;
@@ -35,6 +38,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -224,6 +228,30 @@ final class ClusterConsoleTest {
         browser.until("the restart of " + node, () -> startedMs(node) > before);
         cluster.nodes().awaitInSync(ConsoleCluster.TIMEOUT);
         browser.seeText("#state-" + node, "up");
+    }
+
+    @Test
+    @Order(3)
+    void showsAndEndsTheWaitForClients() {
+        String node = "n2";
+        cluster.awaitInSync();
+        if (!cluster.nodes().status().master(group).orElseThrow().node().equals(node)) {
+            cluster.nodes().handOver(group, node, ConsoleCluster.TIMEOUT);
+        }
+        MasterRoutes.await(cluster.nodes().nameServers(), 1);
+        long before = startedMs(node);
+        try (RawConnection client =
+                RawConnection.open(cluster.nodes().status().master(group).orElseThrow().broker())) {
+            client.call(RequestCode.GET_BROKER_CONFIG, Map.of(), "");
+            changeNode(node, "restart", "for up to 35 s", node + " is restarting.");
+            browser.seeText("#state-" + node, "stops in");
+            browser.rowAction("#nodes", node, "restart");
+            browser.click("#now");
+            browser.picture("restart-wait");
+            browser.click("#submit");
+            browser.until("the restart of " + node, () -> startedMs(node) > before);
+        }
+        cluster.nodes().awaitInSync(ConsoleCluster.TIMEOUT);
     }
 
     private long startedMs(String node) {
