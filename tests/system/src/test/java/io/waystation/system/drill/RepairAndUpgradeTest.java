@@ -7,6 +7,7 @@ import io.waystation.drill.cluster.ClusterPlan;
 import io.waystation.drill.cluster.LocalCluster;
 import io.waystation.system.server.CommandLine;
 import io.waystation.system.server.Locations;
+import io.waystation.system.server.PackagedTree;
 import io.waystation.system.server.ServerKind;
 
 import org.awaitility.Awaitility;
@@ -95,27 +96,8 @@ final class RepairAndUpgradeTest {
         assertEquals(List.of("2.0", "2.0", "2.0"), runningReleases());
     }
 
-    /**
-     * Installs a version as a package manager does. Replaces every file in the installation
-     * directory, and then runs the {@code publish-release} script, so that nodes use the new
-     * version at their next start.
-     */
     private void install(String version) throws Exception {
-        String script =
-                "rm -rf \"$2\"; cp -a \"$1\" \"$2\"; echo $3 > \"$2/VERSION\"; \"$0\" \"$2\"";
-        Path publish = Locations.root().resolve("installer/src/package/linux/publish-release");
-        assertEquals(
-                0,
-                new ProcessBuilder(
-                                "sh",
-                                "-ec",
-                                script,
-                                publish.toString(),
-                                Locations.installation().toString(),
-                                tree.toString(),
-                                version)
-                        .start()
-                        .waitFor());
+        PackagedTree.install(Locations.installation(), tree, version);
     }
 
     private List<String> runningReleases() throws IOException {

@@ -40,7 +40,7 @@ final class RollingUpgradeCommand extends ConsoleCommand {
     @Override
     public void run(ApiClient client) {
         String interrupted = "The upgrade was interrupted. Run it again to restart ";
-        rolling.run(
+        rolling.upgrade(
                 this,
                 client,
                 new Restart(PATH, Map.of("all", all), interrupted, this::show),

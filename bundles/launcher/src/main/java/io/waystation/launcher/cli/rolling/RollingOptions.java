@@ -7,6 +7,9 @@ import io.waystation.launcher.cli.ConsoleCommand;
 
 import picocli.CommandLine.Option;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -41,6 +44,25 @@ public final class RollingOptions {
      */
     public record Restart(
             String path, Map<String, Boolean> flags, String interrupted, Consumer<JsonNode> show) {}
+
+    /** Like {@link #run}, but first upgrades the nodes that need an {@link UpgradeDrain}. */
+    public void upgrade(
+            ConsoleCommand command,
+            ApiClient client,
+            Restart restart,
+            Consumer<RollingProgress> finish) {
+        UpgradeDrain drain =
+                new UpgradeDrain(command, restart.path(), Duration.ofSeconds(nodeTimeoutSeconds));
+        if (isDryRun || nodeTimeoutSeconds < 1 || !drain.run(client)) {
+            run(command, client, restart, finish);
+            return;
+        }
+        try (ApiClient session = command.connect()) {
+            run(command, session, restart, finish);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
 
     /**
      * Previews the restart with {@code --dry-run}, and otherwise runs it and follows its progress.

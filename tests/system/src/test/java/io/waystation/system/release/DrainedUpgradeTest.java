@@ -1,0 +1,47 @@
+package io.waystation.system.release;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.waystation.system.drill.PollingProducer;
+import io.waystation.system.drill.ThreeNodes;
+import io.waystation.system.server.PackagedTree;
+import io.waystation.system.server.ServerKind;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
+
+import java.nio.file.Path;
+import java.util.List;
+
+/** Tests {@code cluster upgrade} from the release whose nodes stop without waiting for clients. */
+@DisabledIfSystemProperty(
+        named = "server",
+        matches = "rocketmq",
+        disabledReason = "a cluster of nodes")
+@Tag("full")
+@Tag("upgrade")
+final class DrainedUpgradeTest {
+    @Test
+    void failsNoSend() throws Exception {
+        Path directory = ServerKind.WAYSTATION.newDirectory();
+        Path tree = directory.resolve("waystation");
+        PackagedTree.install(Released.THIRD.installed().tree(), tree, "old");
+        try (Deployment nodes = new Deployment(new Release(tree), "sync", 1, directory)) {
+            nodes.start();
+            nodes.awaitWritable();
+            nodes.run("topic", "create", "orders");
+            PackagedTree.install(Release.CURRENT.tree(), tree, "new");
+            nodes.query("cluster", "upgrade", "--dry-run");
+            try (PollingProducer producer =
+                    new PollingProducer(nodes.cluster().nameServers(), "orders")) {
+                String plan = nodes.run("cluster", "upgrade", "--json");
+
+                producer.assertNoSendFails();
+                assertEquals(
+                        List.of("new", "new", "new"),
+                        ThreeNodes.JSON.readTree(plan).findValuesAsText("running"));
+            }
+        }
+    }
+}
