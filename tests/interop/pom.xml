@@ -52,6 +52,18 @@
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.waystation</groupId>
+      <artifactId>waystation-jms</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>javax.jms</groupId>
+      <artifactId>javax.jms-api</artifactId>
+      <version>${javax.jms.version}</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

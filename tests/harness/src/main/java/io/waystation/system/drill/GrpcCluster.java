@@ -15,10 +15,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Three node processes with one {@code sync} group and known gRPC ports. Not thread-safe. */
+/** Three node processes with known gRPC ports. Not thread-safe. */
 public final class GrpcCluster implements AutoCloseable {
-    private final ThreeNodes nodes = new ThreeNodes("sync", Map.of());
+    private final ThreeNodes nodes;
     private final int firstPort = FreePorts.allocate(ThreeNodes.NAMES.size());
+
+    /** Prepares a cluster with one {@code sync} group. */
+    public GrpcCluster() {
+        this(new ThreeNodes("sync", Map.of()));
+    }
+
+    /** Takes over nodes that have not started yet. */
+    public GrpcCluster(ThreeNodes nodes) {
+        this.nodes = nodes;
+    }
 
     /** Starts the nodes, waits for their gRPC ports, and creates a topic with eight queues. */
     public void start(String topic) throws IOException {
@@ -29,7 +39,7 @@ public final class GrpcCluster implements AutoCloseable {
                     StandardOpenOption.APPEND);
         }
         nodes.start();
-        nodes.awaitRoutes(1);
+        nodes.awaitRoutes(nodes.cluster().plan().groups());
         ThreeNodes.NAMES.forEach(node -> awaitPort(port(node)));
         try (Waystation client = nodes.connect()) {
             client.admin().putTopic(new TopicConfig(topic, 8, 8, 6, false));
