@@ -24,6 +24,7 @@ import io.waystation.wire.net.IoThreads;
 import io.waystation.wire.net.MemoryBudget;
 import io.waystation.wire.net.RelayKey;
 
+import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.annotations.Activate;
@@ -160,6 +161,10 @@ public final class GatewayComponent {
 
     /** Stops serving a protocol, and returns when none of its code runs any more. */
     public void removeProtocol(ProtocolProvider provider) {
+        if (context.getBundle(0).getState() == Bundle.STOPPING) {
+            // No replacement follows, so clients must not queue in the sockets for one.
+            ports.close();
+        }
         ports.remove(provider);
     }
 

@@ -264,6 +264,13 @@ public final class Broker implements AutoCloseable {
         handOver.finish();
     }
 
+    /** Leaves the other replicas ahead of {@link #close}. */
+    void disconnect() {
+        if (home != null) {
+            home.disconnect();
+        }
+    }
+
     StaleRoutes staleRoutes() {
         return staleRoutes;
     }

@@ -261,7 +261,11 @@ public final class BrokerComponent {
                 .log(
                         "Replication strategy {} was removed: groups that use it reject writes",
                         strategy.name());
-        groups.detach(strategy);
+        if (isStopping) {
+            groups.detachForShutdown(strategy);
+        } else {
+            groups.detach(strategy);
+        }
     }
 
     @Deactivate

@@ -204,13 +204,26 @@ final class NodeGroups implements AutoCloseable {
     }
 
     /**
+     * Unregisters a strategy that will not return. Its replicas disconnect at once, or their
+     * masters would hold all writes while the other plugins and the console stop.
+     */
+    void detachForShutdown(ReplicationStrategy removed) {
+        List<Broker> users = brokers().filter(broker -> broker.uses(removed)).toList();
+        detach(removed);
+        users.forEach(Broker::disconnect);
+    }
+
+    private Stream<Broker> brokers() {
+        return all().stream().flatMap(group -> Stream.ofNullable(group.broker()));
+    }
+
+    /**
      * Hands over all groups before their ports close, which blocks for a few seconds at most.
      *
      * @return supplies the nanoseconds for which clients still need the ports
      */
     LongSupplier prepareStop() {
-        List<Broker> brokers =
-                all().stream().flatMap(group -> Stream.ofNullable(group.broker())).toList();
+        List<Broker> brokers = brokers().toList();
         brokers.forEach(Broker::beginHandOver);
         brokers.forEach(Broker::finishHandOver);
         return () -> all().stream().mapToLong(HostedGroup::clientWaitNs).max().orElse(0);

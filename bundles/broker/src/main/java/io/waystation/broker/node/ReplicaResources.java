@@ -231,6 +231,14 @@ final class ReplicaResources implements AutoCloseable {
         }
     }
 
+    /**
+     * Closes the channel to the other replicas for good, so that the master stops waiting for this
+     * one.
+     */
+    void disconnect() {
+        channel.close();
+    }
+
     @Override
     public synchronized void close() {
         mastership.leave();
