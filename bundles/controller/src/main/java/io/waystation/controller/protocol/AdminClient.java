@@ -46,6 +46,9 @@ final class AdminClient implements MastershipAdmin {
     private static final int HAND_OVER_ATTEMPTS = 20;
     private static final int ELECTION_ATTEMPTS = 25;
 
+    /** The polls that repeat a hand-over request. They end before the master can have given up. */
+    private static final int HAND_OVER_REQUESTS = 8;
+
     private final Supplier<Set<NodeId>> voters;
     private final NodePorts ports;
     private final SerialExecutor executor;
@@ -228,8 +231,7 @@ final class AdminClient implements MastershipAdmin {
                             } else if (candidate.equals(current.master())) {
                                 result.complete(current);
                             } else {
-                                sendHandOverRequest(current, candidate);
-                                awaitHandOver(current, candidate, HAND_OVER_ATTEMPTS, result);
+                                awaitHandOver(current, candidate, 0, result);
                             }
                         });
         return result;
@@ -314,39 +316,49 @@ final class AdminClient implements MastershipAdmin {
         }
     }
 
-    /** Polls until the candidate is master, the group version changes or the attempts run out. */
+    /** Polls until the candidate is master, the hand-over has failed or the attempts run out. */
     private void awaitHandOver(
-            GroupRecord before,
+            GroupRecord requested,
             NodeId candidate,
-            int attemptsLeft,
+            int attempt,
             CompletableFuture<GroupRecord> result) {
         view().whenComplete(
                         (view, failure) -> {
                             GroupRecord current =
-                                    view == null ? null : view.state().group(before.group());
+                                    view == null ? null : view.state().group(requested.group());
                             if (failure != null) {
                                 result.completeExceptionally(failure);
                             } else if (current != null && candidate.equals(current.master())) {
                                 result.complete(current);
-                            } else if (attemptsLeft == 0
-                                    || current == null
-                                    || current.version() != before.version()) {
-                                result.completeExceptionally(
-                                        retriableError(
-                                                "Group "
-                                                        + before.group()
-                                                        + " was not handed over"));
-                            } else {
+                            } else if (current != null
+                                    && pursueHandOver(requested, current, candidate, attempt)) {
                                 executor.schedule(
                                         RETRY_INTERVAL_NS,
                                         () ->
                                                 awaitHandOver(
-                                                        before,
-                                                        candidate,
-                                                        attemptsLeft - 1,
-                                                        result));
+                                                        current, candidate, attempt + 1, result));
+                            } else {
+                                result.completeExceptionally(
+                                        retriableError(
+                                                "Group %s was not handed over"
+                                                        .formatted(requested.group())));
                             }
                         });
+    }
+
+    /**
+     * Returns whether a hand-over can still succeed. At first it repeats the request, which any
+     * change of the group or of the voters makes stale.
+     */
+    private boolean pursueHandOver(
+            GroupRecord requested, GroupRecord current, NodeId candidate, int attempt) {
+        if (attempt < HAND_OVER_REQUESTS
+                && current.term().equals(requested.term())
+                && current.isElectable(candidate)) {
+            sendHandOverRequest(current, candidate);
+            return true;
+        }
+        return attempt < HAND_OVER_ATTEMPTS && current.version() == requested.version();
     }
 
     private void post(CompletableFuture<?> result, Runnable task) {

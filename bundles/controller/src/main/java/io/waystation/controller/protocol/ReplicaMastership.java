@@ -249,7 +249,7 @@ final class ReplicaMastership implements Mastership {
             }
         }
         isStopping = true;
-        return node.executor().execute(this::handOverToNext);
+        return node.executor().execute(() -> drain.before(this::handOverToNext));
     }
 
     @Override
@@ -285,7 +285,7 @@ final class ReplicaMastership implements Mastership {
                     .findFirst()
                     .ifPresent(
                             next ->
-                                    handOver(
+                                    handOverNow(
                                             new HandOverRequest(
                                                     incarnation.group(), now.version(), next)));
         }

@@ -40,6 +40,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -142,6 +143,27 @@ class ControllerNodeTest {
         awaitCause(Cause.HANDED_OVER);
         nodes.admin().recordCause(TestCluster.GROUP, group.term(), Cause.BALANCED);
         awaitCause(Cause.BALANCED);
+    }
+
+    @Test
+    @Execution(ExecutionMode.CONCURRENT)
+    void aHandOverSurvivesAnUnrelatedChangeOfItsGroup() {
+        start(TestCluster.LONG);
+        NodeId master = nodes.awaitMaster(3);
+        CompletableFuture<Boolean> draining = new CompletableFuture<>();
+        nodes.replica(master)
+                .mastership()
+                .watchWrites(
+                        () -> {
+                            draining.complete(true);
+                            return true;
+                        });
+        var handOver = nodes.admin().handOver(TestCluster.GROUP, other(master));
+        draining.join();
+
+        Outcome unused = nodes.change(0, "a", Map.of(MIN_IN_SYNC, Optional.of("1")));
+
+        assertEquals(other(master), handOver.toCompletableFuture().join().master());
     }
 
     @Test
