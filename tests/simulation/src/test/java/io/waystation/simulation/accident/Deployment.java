@@ -359,7 +359,7 @@ final class Deployment implements AutoCloseable {
         names.forEach(name -> node(name).isolate());
         Set<String> ends = new HashSet<>(names);
         layout.sites().stream()
-                .filter(site -> running(layout.nodes(site)).isEmpty())
+                .filter(site -> running(site).isEmpty())
                 .forEach(ends::add);
         relays.forEach(
                 (link, relay) -> {
