@@ -128,7 +128,8 @@ final class KeyExchange implements SecretCipher.Peers, AutoCloseable {
 
     /** Uses a recovered key on this node, and passes it on to the connected nodes. */
     void adopt(SecretsKey key) {
-        boolean unusedIfInMemory = ring.add(key);
+        // A locked node may have created a key of its own, which the passphrase cannot recover.
+        ring.select(key);
         cipher.announceFoundKeys();
         Map<String, Ids> unused = callAll(STORE, new Keys(List.of(key.export())));
     }

@@ -358,9 +358,7 @@ final class Deployment implements AutoCloseable {
     void kill(List<String> names) throws Exception {
         names.forEach(name -> node(name).isolate());
         Set<String> ends = new HashSet<>(names);
-        layout.sites().stream()
-                .filter(site -> running(site).isEmpty())
-                .forEach(ends::add);
+        layout.sites().stream().filter(site -> running(site).isEmpty()).forEach(ends::add);
         relays.forEach(
                 (link, relay) -> {
                     if (ends.contains(link.from) || ends.contains(link.to)) {
