@@ -267,9 +267,9 @@ final class ClusterRestoreTest {
                                 .path("token")
                                 .asText();
                 other.admin().post("/dr/join", Map.of("token", token));
-                other.await(
+                fresh.await(
                         "mirroring",
-                        () -> other.admin().get("/dr/progress").path("complete").asBoolean());
+                        () -> fresh.admin().get("/dr/progress").path("complete").asBoolean());
                 fresh.send("paired again");
             }
         }
