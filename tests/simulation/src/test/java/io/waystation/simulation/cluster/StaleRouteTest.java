@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 
 /** Tests planned changes of master under clients that never refresh their route and never retry. */
-@Tag("full")
 class StaleRouteTest {
     private static final String GROUP = "/broker-groups/g1";
 
@@ -26,6 +25,7 @@ class StaleRouteTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"sync", "async", "raft"})
+    @Tag("full")
     @Tag("simulation")
     void handOversFailNoRequest(String strategy) throws Exception {
         try (TestCluster cluster =
@@ -72,6 +72,7 @@ class StaleRouteTest {
 
     @ParameterizedTest
     @CsvSource({"single,single", "sync,sync"})
+    @Tag("full")
     @Tag("dr")
     void switchoversFailNoRequest(String atA, String atB) throws Exception {
         try (TwoSites sites = new TwoSites(directory, atA, atB)) {
