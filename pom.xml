@@ -117,6 +117,7 @@
     <oauth2-oidc-sdk.version>11.39</oauth2-oidc-sdk.version>
     <micrometer.version>1.18.1</micrometer.version>
     <jsonschema-generator.version>4.38.0</jsonschema-generator.version>
+    <awaitility.version>4.3.0</awaitility.version>
     <awssdk.version>2.59.7</awssdk.version>
     <tink.version>1.24.0</tink.version>
     <javax.jms.version>2.0.1</javax.jms.version>

@@ -32,11 +32,6 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <dependency>
-      <groupId>software.amazon.awssdk</groupId>
-      <artifactId>url-connection-client</artifactId>
-      <version>${awssdk.version}</version>
-    </dependency>
     <!-- Only the streaming cipher is used. Tink needs its dependencies for key sets. -->
     <dependency>
       <groupId>com.google.crypto.tink</groupId>

@@ -12,6 +12,10 @@
   <artifactId>waystation-simulation</artifactId>
   <name>Waystation simulation</name>
   <description>Seeded simulation of a group, contracts of the SPI, rules of the layers; never shipped</description>
+  <properties>
+    <!-- The launcher sets this for real nodes. -->
+    <test.jvm.flags>-Djdk.http.auth.tunneling.disabledSchemes=</test.jvm.flags>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>io.waystation</groupId>
@@ -180,6 +184,12 @@
           <artifactId>*</artifactId>
         </exclusion>
       </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
+      <version>${awaitility.version}</version>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

@@ -55,6 +55,7 @@ import io.waystation.webapp.ui.settings.EffectiveSettingsView;
 import io.waystation.webapp.ui.settings.GroupSettingsView;
 import io.waystation.webapp.ui.settings.HistoryView;
 import io.waystation.webapp.ui.settings.NodeSettingsView;
+import io.waystation.webapp.ui.settings.OutboundView;
 import io.waystation.webapp.ui.setup.AddNodeView;
 import io.waystation.webapp.ui.setup.JoinView;
 import io.waystation.webapp.ui.setup.LoginView;
@@ -184,6 +185,8 @@ final class Views {
                     "settings.title",
                     VaadinIcon.COG,
                     tab(SettingsView.class, "menu.general", "settings.md")
+                            .needs(Role.ADMINISTRATOR),
+                    tab(OutboundView.class, "outbound.title", "outbound.md")
                             .needs(Role.ADMINISTRATOR),
                     tab(
                             NodeSettingsView.class,

@@ -114,6 +114,8 @@ import java.util.Optional;
 public final class Main extends RootCommand {
 
     public static void main(String[] args) {
+        // By default, the JDK withholds a proxy's password from HTTPS tunnels. It reads this once.
+        System.getProperties().putIfAbsent("jdk.http.auth.tunneling.disabledSchemes", "");
         System.exit(line(true, args).execute(args));
     }
 

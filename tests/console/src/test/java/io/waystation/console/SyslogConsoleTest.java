@@ -36,6 +36,7 @@ final class SyslogConsoleTest {
             browser.seeText("#syslog-host", "without a scheme");
             browser.type("#syslog-host", RsyslogServer.HOST);
             browser.type("#syslog-port", Integer.toString(syslog.port()));
+            browser.choose("#syslog-framing", "One record per line");
             browser.click("#test-syslog");
             browser.seeText("#syslog-report", "check the CA certificates");
             browser.picture("syslog-test");

@@ -39,6 +39,7 @@ public final class Texts implements I18NProvider {
                     "nodes",
                     "oidc",
                     "options",
+                    "outbound",
                     "picture",
                     "plugins",
                     "quarantine",

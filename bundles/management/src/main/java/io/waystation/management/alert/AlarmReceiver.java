@@ -43,6 +43,11 @@ public interface AlarmReceiver {
         }
     }
 
+    /** The cause of a failure in which the receiver may have objected to the message's content. */
+    final class ContentRejected extends Exception {
+        private static final long serialVersionUID = 1;
+    }
+
     /** Returns whether the settings name any receiver. */
     static boolean isAnyIn(KeyValues settings) {
         return !Setting.WEB_HOOK.in(settings).isEmpty()
@@ -69,7 +74,8 @@ public interface AlarmReceiver {
      *
      * @param facts the message's fields; the field {@code text} is the human-readable summary
      * @return the recipients that were refused while others got the message, each with the reason
-     * @throws ManagementException FAILED if nobody got the message
+     * @throws ManagementException if nobody got the message; its cause may be {@link
+     *     ContentRejected}
      */
     List<String> send(Map<String, ?> facts);
 

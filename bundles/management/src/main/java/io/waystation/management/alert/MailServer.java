@@ -4,7 +4,10 @@ import io.waystation.controller.KeyValues;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.notification.MailAddresses;
 import io.waystation.management.notification.RelayTrust;
+import io.waystation.management.outbound.ClientTls;
+import io.waystation.management.outbound.Outbound;
 import io.waystation.management.state.SecretView;
+import io.waystation.spi.text.Text;
 
 import jakarta.mail.Message;
 import jakarta.mail.MessagingException;
@@ -15,12 +18,12 @@ import jakarta.mail.internet.InternetAddress;
 import jakarta.mail.internet.MimeMessage;
 
 import org.eclipse.angus.mail.smtp.SMTPAddressFailedException;
+import org.eclipse.angus.mail.smtp.SMTPSendFailedException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.security.cert.CertificateException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Date;
@@ -38,10 +41,16 @@ import java.util.stream.Collectors;
  * @param uri the server's address, with the scheme {@code smtp} or {@code smtps}
  * @param user the login name; empty if the server requires no authentication
  * @param trust the SHA-256 fingerprint of the server's certificate or the path of a PEM file with
- *     trusted certificates (see {@link RelayTrust#of}); empty to use the Java runtime's certificate
- *     authorities
+ *     trusted certificates (see {@link RelayTrust#of}); empty to use those of {@code outbound}
  */
-record MailServer(URI uri, String user, String password, String from, String to, String trust)
+record MailServer(
+        URI uri,
+        String user,
+        String password,
+        String from,
+        String to,
+        String trust,
+        Outbound outbound)
         implements AlarmReceiver {
 
     static final List<String> SCHEMES = List.of("smtp", "smtps");
@@ -66,7 +75,8 @@ record MailServer(URI uri, String user, String password, String from, String to,
                         Setting.MAIL_PASSWORD.in(settings),
                         Setting.MAIL_FROM.in(settings),
                         to,
-                        Setting.MAIL_TRUST.in(settings)));
+                        Setting.MAIL_TRUST.in(settings),
+                        Outbound.in(settings)));
     }
 
     /** Returns whether mail is configured with a login, or with an address that is unreadable. */
@@ -121,10 +131,14 @@ record MailServer(URI uri, String user, String password, String from, String to,
                             "Failed to send mail through {0}: {1}",
                             uri.getHost(),
                             describe(e))
-                    .causedBy(e);
+                    .causedBy(isRejection(e) ? new ContentRejected() : e);
         } finally {
             thread.setContextClassLoader(before);
         }
+    }
+
+    private static boolean isRejection(Exception error) {
+        return error instanceof SMTPSendFailedException failed && failed.getReturnCode() >= 500;
     }
 
     /** A failure to quit must not count as a failed delivery, or the mail would be repeated. */
@@ -136,17 +150,18 @@ record MailServer(URI uri, String user, String password, String from, String to,
         }
     }
 
-    private static String describe(Exception error) {
-        for (Throwable cause = error; cause != null; cause = cause.getCause()) {
-            if (cause instanceof CertificateException) {
-                return "the certificate is not trusted; check the setting MAIL_TRUST ("
-                        + cause.getMessage()
-                        + ")";
-            }
+    private static Text describe(Exception error) {
+        Optional<Text> refusal = ClientTls.refusal(error);
+        if (refusal.isPresent()) {
+            return Text.of(
+                    "MAIL_CERTIFICATE_REFUSED",
+                    "the certificate is not trusted; check the setting MAIL_TRUST ({0})",
+                    refusal.get());
         }
         String message = String.valueOf(error.getMessage()).strip();
         List<String> refused = refused(error);
-        return refused.isEmpty() ? message : message + ": " + String.join(", ", refused);
+        return Text.plain(
+                refused.isEmpty() ? message : message + ": " + String.join(", ", refused));
     }
 
     /** Returns each recipient that the server has refused, with its response. */
@@ -176,15 +191,16 @@ record MailServer(URI uri, String user, String password, String from, String to,
         for (String wait : List.of("connectiontimeout", "timeout", "writetimeout")) {
             options.put(prefix + "." + wait, TIMEOUT_MS);
         }
-        if (!trust.isEmpty()) {
+        options.put(prefix + ".socketFactory.fallback", "false");
+        if (trust.isEmpty()) {
+            options.put(prefix + ".ssl.socketFactory", outbound.tls("").getSocketFactory());
+        } else {
             RelayTrust relay = RelayTrust.of(trust);
             options.put(prefix + ".ssl.socketFactory", relay.sockets());
             options.put(
                     prefix + ".ssl.checkserveridentity", Boolean.toString(relay.checksHostName()));
-            // Require TLS with the configured trusted certificates. Never fall back to plain text
-            // or to the default certificate authorities.
+            // Never fall back to plain text.
             options.put(prefix + ".starttls.required", "true");
-            options.put(prefix + ".socketFactory.fallback", "false");
         }
         return options;
     }

@@ -13,6 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,10 +25,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Reports the start and the end of every alarm to one type of receiver, at least once. Among the
- * nodes that can reach each other, only one sends; its {@link Outbox} is copied to the others. The
- * alarm checks set the pace: each sends at most {@link AlarmReceiver#messagesPerCheck} messages.
- * Thread-safe.
+ * Reports the start and the end of every alarm to one type of receiver, at least once, unless the
+ * receiver {@linkplain RejectedEvents always rejects} it. Among the nodes that can reach each
+ * other, only one sends; its {@link Outbox} is copied to the others. The alarm checks set the pace:
+ * each sends at most {@link AlarmReceiver#messagesPerCheck} messages. Thread-safe.
  */
 public final class Notifier implements NodeAlarmSource, AutoCloseable {
 
@@ -40,6 +41,8 @@ public final class Notifier implements NodeAlarmSource, AutoCloseable {
     /** The number of failed checks at which undelivered notifications become an alarm. */
     private static final int FAILURES_FOR_ALARM = 3;
 
+    private static final Duration SET_ASIDE_ALARM = Duration.ofDays(1);
+
     private static final Logger LOG = LoggerFactory.getLogger(Notifier.class);
 
     private final Supplier<Origin> origin;
@@ -49,6 +52,7 @@ public final class Notifier implements NodeAlarmSource, AutoCloseable {
     private final OutboxCopies copies;
     private final Outbox outbox;
     private volatile List<ReplicaAlarm> problems = List.of();
+    private volatile SetAside setAside = SetAside.NONE;
     private volatile boolean isClosed;
 
     // The following fields are guarded by this.
@@ -58,7 +62,17 @@ public final class Notifier implements NodeAlarmSource, AutoCloseable {
 
     // The following fields are accessed only by the current sending thread.
     private final SendOrder order = new SendOrder();
+    private final RejectedEvents rejected = new RejectedEvents();
     private int failures;
+
+    /** The number of events that were set aside, and a description of the last. */
+    private record SetAside(int count, String message, long alarmUntilMs) {
+        static final SetAside NONE = new SetAside(0, "", 0);
+
+        int recentCount() {
+            return System.currentTimeMillis() < alarmUntilMs ? count : 0;
+        }
+    }
 
     /**
      * Creates a notifier.
@@ -133,6 +147,7 @@ public final class Notifier implements NodeAlarmSource, AutoCloseable {
         copies.synchronize();
         outbox.removeDuplicates(System.currentTimeMillis());
         List<Notification> pending = outbox.pending();
+        rejected.retain(pending);
         if (pending.isEmpty()) {
             return;
         }
@@ -141,8 +156,13 @@ public final class Notifier implements NodeAlarmSource, AutoCloseable {
             try {
                 deliver(to, group);
             } catch (RuntimeException e) {
-                order.failed(group);
-                recordFailure(pending.size(), describe(e));
+                if (e.getCause() instanceof AlarmReceiver.ContentRejected
+                        && rejected.recordRejection(group)) {
+                    setAside(group.getFirst(), describe(e));
+                } else {
+                    order.failed(group);
+                    recordFailure(pending.size(), describe(e));
+                }
                 break;
             }
             pending = outbox.pending();
@@ -158,17 +178,37 @@ public final class Notifier implements NodeAlarmSource, AutoCloseable {
             fields.put("severity", alarm.severity().name());
         }
         List<String> refused = to.send(fields);
+        rejected.recordDelivery();
+        complete(group);
+        if (!refused.isEmpty()) {
+            String message = AlarmReceiver.describeRefused(refused).toString();
+            LOG.warn("{}", message);
+            problems = problem("RECIPIENT_REFUSED", refused.size(), message);
+        }
+    }
+
+    private void complete(List<Notification> group) {
         group.forEach(outbox::markDelivered);
         order.delivered(group);
         if (!order.retainFailuresOf(outbox.pending())) {
             failures = 0;
             problems = List.of();
         }
-        if (!refused.isEmpty()) {
-            String message = AlarmReceiver.describeRefused(refused).toString();
-            LOG.warn("{}", message);
-            problems = problem("RECIPIENT_REFUSED", refused.size(), message);
-        }
+    }
+
+    /** The alarm does not quote the event, because the receiver would reject that too. */
+    private void setAside(Notification event, @Nullable String reason) {
+        LOG.error(
+                "A notification was set aside ({}): {}",
+                reason,
+                Notification.message(origin.get(), List.of(event)).get("text"));
+        complete(List.of(event));
+        setAside =
+                new SetAside(
+                        setAside.recentCount() + 1,
+                        "A notification about %s was set aside; the node's log has its text. %s"
+                                .formatted(Alarm.from(event.episode().alarm()).name(), reason),
+                        System.currentTimeMillis() + SET_ASIDE_ALARM.toMillis());
     }
 
     /** Omits the message of an unexpected exception, because it may quote a secret URL. */
@@ -201,7 +241,12 @@ public final class Notifier implements NodeAlarmSource, AutoCloseable {
 
     @Override
     public List<ReplicaAlarm> alarms() {
-        return problems;
+        List<ReplicaAlarm> all = new ArrayList<>(problems);
+        SetAside last = setAside;
+        if (last.recentCount() > 0) {
+            all.addAll(problem("NOTIFICATION_SET_ASIDE", last.count(), last.message()));
+        }
+        return all;
     }
 
     /** Waits for the send in progress, and returns whether it has ended. */

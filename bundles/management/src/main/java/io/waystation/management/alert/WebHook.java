@@ -7,22 +7,24 @@ import io.waystation.controller.KeyValues;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.notification.WebHookFormat;
+import io.waystation.management.outbound.ClientTls;
+import io.waystation.management.outbound.Outbound;
+import io.waystation.management.outbound.OutboundHttp;
 import io.waystation.management.state.SecretView;
+import io.waystation.spi.text.Text;
 
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -32,15 +34,20 @@ import java.util.function.Consumer;
  * @param uri an HTTP or HTTPS URL; its user information, path and query may be secret
  * @param secret the key that signs requests if the format supports it; empty for none
  */
-record WebHook(URI uri, WebHookFormat format, String secret) implements AlarmReceiver {
+record WebHook(URI uri, WebHookFormat format, String secret, Outbound outbound)
+        implements AlarmReceiver {
 
     static final List<String> SCHEMES = List.of("https", "http");
 
-    private static final int TIMEOUT_SECONDS = 10;
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final int STATUS_CLASS_SIZE = 100;
     private static final int SUCCESS = 2;
     private static final int RESPONSE_BYTES_MAX = 4_096;
     private static final int GENERIC_REQUESTS_PER_CHECK = 20;
+
+    /** The statuses with which a server, or a firewall before it, rejects a single message. */
+    private static final Set<Integer> CONTENT_STATUSES =
+            Set.of(400, 403, 404, 406, 409, 413, 415, 422, 500);
 
     /** Returns the configured webhook, or empty if no URL is set. */
     static Optional<AlarmReceiver> in(KeyValues settings) {
@@ -52,7 +59,9 @@ record WebHook(URI uri, WebHookFormat format, String secret) implements AlarmRec
         String name = Setting.WEB_HOOK_FORMAT.in(settings);
         WebHookFormat format =
                 name.isEmpty() ? WebHookFormat.ofHost(uri.getHost()) : WebHookFormat.named(name);
-        return Optional.of(new WebHook(uri, format, Setting.WEB_HOOK_SECRET.in(settings)));
+        return Optional.of(
+                new WebHook(
+                        uri, format, Setting.WEB_HOOK_SECRET.in(settings), Outbound.in(settings)));
     }
 
     /** Any part of a webhook's URL may be a token, so the whole URL is encrypted. */
@@ -74,17 +83,20 @@ record WebHook(URI uri, WebHookFormat format, String secret) implements AlarmRec
         ByteArrayOutputStream body = new ByteArrayOutputStream();
         int status = post(format.request(uri, secret, facts, Instant.now()), body);
         if (status / STATUS_CLASS_SIZE != SUCCESS) {
-            throw Reason.FAILED.because(
-                    "WEBHOOK_STATUS", "{0} responded with status {1}", host(), status);
+            throw Reason.FAILED
+                    .because("WEBHOOK_STATUS", "{0} responded with status {1}", host(), status)
+                    .causedBy(CONTENT_STATUSES.contains(status) ? new ContentRejected() : null);
         }
         String response = body.toString(StandardCharsets.UTF_8);
         if (!format.isDelivered(response)) {
-            throw Reason.FAILED.because(
-                    "WEBHOOK_REJECTED",
-                    "{0} rejected the notification (format {1}): {2}",
-                    host(),
-                    format,
-                    AlarmReceiver.quote(response));
+            throw Reason.FAILED
+                    .because(
+                            "WEBHOOK_REJECTED",
+                            "{0} rejected the notification (format {1}): {2}",
+                            host(),
+                            format,
+                            AlarmReceiver.quote(response))
+                    .causedBy(WebHookFormat.isBusy(response) ? null : new ContentRejected());
         }
         return List.of();
     }
@@ -109,11 +121,8 @@ record WebHook(URI uri, WebHookFormat format, String secret) implements AlarmRec
      * HTTP status.
      */
     private int post(WebHookFormat.Request message, ByteArrayOutputStream body) {
-        // Over http://, the client would offer an upgrade to HTTP/2, on which some servers drop
-        // the body.
         HttpRequest.Builder request =
                 HttpRequest.newBuilder(ServerAddress.withoutUser(message.uri()))
-                        .version(HttpClient.Version.HTTP_1_1)
                         .header("Content-Type", "application/json")
                         .POST(HttpRequest.BodyPublishers.ofByteArray(json(message.body())));
         ServerAddress.basicAuthorization(uri)
@@ -124,30 +133,31 @@ record WebHook(URI uri, WebHookFormat format, String secret) implements AlarmRec
                                 bytes, 0, Math.min(bytes.length, RESPONSE_BYTES_MAX - body.size()));
         // Create an HTTP client for each request. Alarms are rare, so it is not worth keeping a
         // client and its threads alive between them.
-        HttpClient client = HttpClient.newHttpClient();
-        try {
-            // Apply the timeout to the whole exchange, because the request's own timeout does not
-            // cover reading the response body.
-            return client.sendAsync(
+        try (OutboundHttp http = outbound.http("")) {
+            return http.send(
                             request.build(),
                             HttpResponse.BodyHandlers.ofByteArrayConsumer(
-                                    part -> part.ifPresent(keep)))
-                    .get(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                                    part -> part.ifPresent(keep)),
+                            TIMEOUT)
                     .statusCode();
-        } catch (ExecutionException | TimeoutException e) {
-            throw Reason.FAILED
-                    .because(
-                            "WEBHOOK_UNREACHABLE",
-                            "{0} did not respond: {1}",
-                            host(),
-                            Objects.requireNonNullElse(e.getCause(), e))
-                    .causedBy(e);
+        } catch (IOException e) {
+            throw unreachable(e).causedBy(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new ManagementException(Reason.FAILED, "Interrupted", e);
-        } finally {
-            client.shutdownNow();
         }
+    }
+
+    private ManagementException unreachable(IOException failure) {
+        Optional<Text> refusal = ClientTls.refusal(failure);
+        return refusal.isPresent()
+                ? Reason.FAILED.because(
+                        "WEBHOOK_CERTIFICATE",
+                        "The webhook at {0} is not trusted: {1}",
+                        host(),
+                        refusal.get())
+                : Reason.FAILED.because(
+                        "WEBHOOK_UNREACHABLE", "{0} did not respond: {1}", host(), failure);
     }
 
     private static byte[] json(Map<String, ?> facts) {

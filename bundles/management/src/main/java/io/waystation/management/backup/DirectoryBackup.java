@@ -5,6 +5,7 @@ import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.backup.repository.BackupCatalog;
 import io.waystation.management.backup.repository.BackupChoice;
 import io.waystation.management.backup.repository.BackupTarget;
+import io.waystation.management.outbound.Outbound;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.store.BackupArchive;
 import io.waystation.spi.store.BackupProgress;
@@ -28,7 +29,7 @@ record DirectoryBackup(String id, List<StoredBackup> groups) {
             return new DirectoryBackup("", archive.in(directory));
         } catch (WaystationException e) {
             try (BackupCatalog catalog =
-                    new BackupCatalog(BackupTarget.directory(directory), archive)) {
+                    new BackupCatalog(BackupTarget.directory(directory), Outbound.NONE, archive)) {
                 if (!Files.isDirectory(directory) || !catalog.isTarget()) {
                     throw new ManagementException(Reason.INVALID, Text.of(e)).causedBy(e);
                 }
@@ -49,7 +50,7 @@ record DirectoryBackup(String id, List<StoredBackup> groups) {
         }
         Path download = scratch.reserve(group.summary().bytes());
         try (BackupCatalog catalog =
-                new BackupCatalog(BackupTarget.directory(group.folder()), archive)) {
+                new BackupCatalog(BackupTarget.directory(group.folder()), Outbound.NONE, archive)) {
             return archive.verify(
                     catalog.fetch(id, group.origin().group().value(), download, progress),
                     progress);

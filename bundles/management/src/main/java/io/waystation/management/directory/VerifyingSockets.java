@@ -1,14 +1,12 @@
 package io.waystation.management.directory;
 
 import io.waystation.management.ManagementException;
-import io.waystation.management.state.TrustedAuthorities;
+import io.waystation.management.outbound.Outbound;
 
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
-import java.security.GeneralSecurityException;
 
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
@@ -33,16 +31,7 @@ final class VerifyingSockets extends SSLSocketFactory {
      * @throws ManagementException INVALID if the text holds no readable certificate
      */
     static VerifyingSockets trusting(String pem, int timeoutMs) {
-        try {
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(
-                    null,
-                    pem.isEmpty() ? null : TrustedAuthorities.of(pem).getTrustManagers(),
-                    null);
-            return new VerifyingSockets(context.getSocketFactory(), timeoutMs);
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("TLS is part of every Java runtime", e);
-        }
+        return new VerifyingSockets(Outbound.NONE.tls(pem).getSocketFactory(), timeoutMs);
     }
 
     private Socket verifying(Socket socket) throws IOException {

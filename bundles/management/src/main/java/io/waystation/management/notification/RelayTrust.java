@@ -1,24 +1,23 @@
 package io.waystation.management.notification;
 
+import io.waystation.management.outbound.ClientTls;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.settings.SettingText;
 import io.waystation.spi.text.InvalidValueException;
 import io.waystation.spi.text.Text;
+import io.waystation.spi.tls.TlsContexts;
 import io.waystation.spi.tls.TlsFiles;
 
-import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.MessageDigest;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.HexFormat;
+import java.util.Optional;
 
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
-import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 
 /**
@@ -41,37 +40,17 @@ public record RelayTrust(SSLSocketFactory sockets, boolean checksHostName) {
         String text = SettingText.unquote(setting);
         boolean isFile = text.startsWith("/");
         try {
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(
-                    null,
-                    isFile ? authorities(Path.of(text)) : new TrustManager[] {Pin.of(text)},
-                    null);
+            SSLContext context =
+                    isFile
+                            ? ClientTls.trusting(
+                                    TlsFiles.readCertificates(
+                                            "Cannot read certificates from", Path.of(text)),
+                                    Optional.empty())
+                            : TlsContexts.create(Optional::empty, Pin.of(text));
             return new RelayTrust(context.getSocketFactory(), isFile);
         } catch (WaystationException e) {
             throw new InvalidValueException(e.text(), e);
-        } catch (IOException | GeneralSecurityException e) {
-            throw new InvalidValueException(
-                    Text.of(
-                            "MAIL_CERTIFICATE_UNREADABLE",
-                            "Cannot read certificates from {0}: {1}",
-                            text,
-                            e),
-                    e);
         }
-    }
-
-    private static TrustManager[] authorities(Path file)
-            throws IOException, GeneralSecurityException {
-        KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-        store.load(null, null);
-        for (X509Certificate certificate :
-                TlsFiles.readCertificates("Cannot read certificates from", file)) {
-            store.setCertificateEntry("trusted-" + store.size(), certificate);
-        }
-        TrustManagerFactory factory =
-                TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        factory.init(store);
-        return factory.getTrustManagers();
     }
 
     private record Pin(String sha256) implements X509TrustManager {

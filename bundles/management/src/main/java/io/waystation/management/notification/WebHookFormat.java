@@ -115,6 +115,13 @@ public enum WebHookFormat {
         };
     }
 
+    /** Returns whether a response has a chat service's code for overload or a rate limit. */
+    public static boolean isBusy(String response) {
+        JsonNode json = parse(response);
+        return Set.of(-1, 130101, 410100, 45009, 11232)
+                .contains(json.path("errcode").asInt(json.path("code").asInt()));
+    }
+
     private static JsonNode parse(String response) {
         try {
             return JSON.readTree(response);

@@ -4,8 +4,8 @@ import io.waystation.management.Default;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.auth.RoleMapping;
+import io.waystation.management.outbound.Outbound;
 import io.waystation.management.plugin.PluginFile;
-import io.waystation.management.state.TrustedAuthorities;
 import io.waystation.spi.text.Text;
 
 import org.jspecify.annotations.Nullable;
@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.util.stream.Stream;
 
 import javax.net.ssl.SSLContext;
@@ -210,16 +209,7 @@ public record OidcSettings(
 
     /** Returns the TLS context for requests to the provider. */
     SSLContext tls() {
-        try {
-            if (caCertificates.isEmpty()) {
-                return SSLContext.getDefault();
-            }
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, TrustedAuthorities.of(caCertificates).getTrustManagers(), null);
-            return context;
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException(e);
-        }
+        return Outbound.NONE.tls(caCertificates);
     }
 
     /** Returns the issuer if it is valid, because an invalid one may contain a password. */

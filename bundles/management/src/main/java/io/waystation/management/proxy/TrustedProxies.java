@@ -46,7 +46,8 @@ public record TrustedProxies(List<IpNetwork> networks) {
                         .toList());
     }
 
-    private static Optional<IpNetwork> network(String entry) {
+    /** Parses an address, or a network in CIDR notation. Returns empty for anything else. */
+    public static Optional<IpNetwork> network(String entry) {
         Matcher parts = ENTRY.matcher(entry);
         if (!parts.matches()) {
             return Optional.empty();

@@ -7,6 +7,7 @@ import io.waystation.management.backup.repository.BackupTarget;
 import io.waystation.management.cluster.RestartCoordinator;
 import io.waystation.management.connect.GroupReader;
 import io.waystation.management.operation.OperationLedger;
+import io.waystation.management.outbound.Outbound;
 import io.waystation.management.rpc.NodeCalls;
 import io.waystation.management.state.KeyValueCache;
 import io.waystation.spi.NodeId;
@@ -73,7 +74,8 @@ public record RestoreParts(
     }
 
     BackupCatalog catalog(BackupTarget target) {
-        return new BackupCatalog(target, service(BackupArchive.class));
+        return new BackupCatalog(
+                target, Outbound.in(shared.current()), service(BackupArchive.class));
     }
 
     <T> T service(Class<T> type) {

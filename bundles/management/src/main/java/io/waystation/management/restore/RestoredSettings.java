@@ -7,9 +7,11 @@ import io.waystation.management.acl.NodeAccess;
 import io.waystation.management.certificate.CertificateMode;
 import io.waystation.management.certificate.StoredCertificates;
 import io.waystation.management.state.SecretEntries;
+import io.waystation.management.state.SecretFeature;
 import io.waystation.management.transfer.ClusterState;
 import io.waystation.management.transfer.GroupDefaults;
 import io.waystation.management.transfer.NodeFiles;
+import io.waystation.management.transfer.ServiceCredentials;
 import io.waystation.management.transfer.SettingsBackup;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
@@ -33,6 +35,7 @@ import java.util.TreeSet;
 final class RestoredSettings {
     private static final String ACCOUNT = "account.";
     private static final String SIGN_IN = "sign-in.";
+    private static final String PROXY = "outbound.proxy.";
     private static final String SCHEDULE = "backups.schedule.";
 
     private final BackupSettings saved;
@@ -57,7 +60,10 @@ final class RestoredSettings {
     /** Returns the key-values to import, given the current ones. */
     Map<String, String> values(Map<String, String> documents) {
         Map<String, String> current = SettingsBackup.inBackupForm(documents);
-        Map<String, String> values = new TreeMap<>(keepsAccounts ? current : saved.values());
+        Map<String, String> values =
+                keepsAccounts
+                        ? new TreeMap<>(current)
+                        : ServiceCredentials.complete(saved.values(), current);
         List<String> accounts =
                 values.keySet().stream()
                         .filter(key -> key.startsWith(ACCOUNT))
@@ -89,6 +95,7 @@ final class RestoredSettings {
                             String.join(", ", accounts)));
         }
         noteSignIn(current, values);
+        noteOmittedServices();
         if (!keepsAccounts && values.containsKey(SecretEntries.OMITTED)) {
             notes.add(
                     Text.of(
@@ -117,9 +124,10 @@ final class RestoredSettings {
         }
         // The history describes backups of the replaced data. Without it, the next is due at once.
         values.put(SettingsBackup.REMOVED + "backups.state.", "");
-        if (select(current, SCHEDULE).isEmpty() && !select(saved.values(), SCHEDULE).isEmpty()) {
-            select(saved.values(), SCHEDULE)
-                    .forEach((key, value) -> values.put(SettingsBackup.INSTALLED + key, value));
+        if (installIfAbsent(PROXY, current, values)) {
+            notes.add(Text.of("RESTORE_PROXY", "The backup's outbound proxy applies afterwards"));
+        }
+        if (installIfAbsent(SCHEDULE, current, values)) {
             notes.add(
                     Text.of(
                             "RESTORE_SCHEDULE",
@@ -134,6 +142,30 @@ final class RestoredSettings {
                                     + " sites again"));
         }
         return values;
+    }
+
+    /**
+     * Adds the backup's documents of a feature that this site lacks. Returns whether it had any.
+     */
+    private boolean installIfAbsent(
+            String prefix, Map<String, String> current, Map<String, String> values) {
+        Map<String, String> installed =
+                select(current, prefix).isEmpty() ? select(saved.values(), prefix) : Map.of();
+        installed.forEach((key, value) -> values.put(SettingsBackup.INSTALLED + key, value));
+        return !installed.isEmpty();
+    }
+
+    private void noteOmittedServices() {
+        List<SecretFeature> omitted = ServiceCredentials.omittedIn(saved.values());
+        if (!omitted.isEmpty()) {
+            notes.add(
+                    Text.of(
+                            "RESTORE_SERVICES_OMITTED",
+                            "The backup has no passphrase, so it omits these services with their"
+                                    + " credentials: {0}. Their current settings stay; set up the"
+                                    + " others again",
+                            Text.join(", ", omitted)));
+        }
     }
 
     /** Warns an administrator who may have no local account to return with. */

@@ -14,6 +14,7 @@ import io.waystation.management.backup.cluster.ClusterRun;
 import io.waystation.management.backup.cluster.OutdatedMirrors;
 import io.waystation.management.backup.cluster.RunHistory;
 import io.waystation.management.backup.cluster.StandaloneGroups;
+import io.waystation.management.backup.repository.BackupTarget;
 import io.waystation.management.connect.GroupReader;
 import io.waystation.management.feature.Duty;
 import io.waystation.management.feature.LocalNode;
@@ -85,7 +86,7 @@ final class ClusterBackupFeature implements ManagementFeature {
                 store.isStandalone()
                         ? new StandaloneGroups(reader, broker, self.id())::read
                         : () -> reader.read().groups(),
-                () -> captureControllerState(node.get(SettingsBackup.class)),
+                target -> captureControllerState(node.get(SettingsBackup.class), target),
                 node.get(Duty.class)::isOnDuty,
                 () ->
                         Files.exists(self.data().resolve(BackupSettings.PENDING))
@@ -96,8 +97,9 @@ final class ClusterBackupFeature implements ManagementFeature {
                 node.get(InstantSource.class));
     }
 
-    private static byte[] captureControllerState(SettingsBackup settingsBackup) {
-        SettingsBackup.Captured captured = settingsBackup.capture();
+    private static byte[] captureControllerState(
+            SettingsBackup settingsBackup, BackupTarget target) {
+        SettingsBackup.Captured captured = settingsBackup.capture(!target.passphrase().isEmpty());
         if (captured.warning().isPresent()) {
             throw new ManagementException(Reason.FAILED, captured.warning().get());
         }

@@ -31,6 +31,7 @@ import io.waystation.management.messaging.TopicsApi;
 import io.waystation.management.onboarding.ExamplePrograms;
 import io.waystation.management.onboarding.Onboarding;
 import io.waystation.management.operation.OperationsFeature;
+import io.waystation.management.outbound.OutboundSettings;
 import io.waystation.management.plugin.cluster.PluginFeature;
 import io.waystation.management.quarantine.QuarantineFeature;
 import io.waystation.management.resilience.ResilienceFeature;
@@ -89,6 +90,7 @@ public final class Features {
                     new UpgradeFeature(),
                     ManagementFeature.of(Diagnostics.class),
                     ManagementFeature.of(TlsActions.class),
+                    ManagementFeature.of(OutboundSettings.class),
                     ManagementFeature.of(Connections.class),
                     ManagementFeature.of(Topics.class, TopicsApi.class),
                     ManagementFeature.of(ConsumerGroups.class, ConsumerGroupsApi.class),

@@ -33,7 +33,7 @@ public final class SecretEntries {
      * bare address does not, so that a node without the key can still send mail. Earlier releases
      * also accepted an address with a password.
      */
-    static boolean holdsSecret(String name, String value) {
+    public static boolean holdsSecret(String name, String value) {
         return isSecret(name)
                 && !(name.equals(MAIL_SERVER) && value.matches("smtps?://[^@/?#]+/?"));
     }

@@ -21,6 +21,7 @@ public enum SecretFeature {
     MAIL("setting.MAIL_", "alarm mail"),
     LDAP("sign-in.ldap.secret.", "LDAP sign-in"),
     OIDC("sign-in.oidc.secret.", "OpenID Connect"),
+    PROXY("outbound.proxy.secret.", "the outbound proxy"),
     SYSLOG("audit-syslog.secret.", "audit forwarding");
 
     private final String prefix;

@@ -58,10 +58,9 @@ public final class AuditForwarding {
                 CHANGE_SYSLOG,
                 describe(request),
                 () -> {
-                    if (!features.isEnabled(FeatureLevel.V3)) {
-                        throw new ManagementException(
-                                Reason.INVALID,
-                                features.obstacle(FeatureLevel.V3, "Audit forwarding"));
+                    requireLevel(FeatureLevel.V3, "Audit forwarding");
+                    if (request.framing() == SyslogFraming.NEWLINE) {
+                        requireLevel(FeatureLevel.V4, "Newline framing");
                     }
                     shared.change(now -> request.resolve(SyslogTarget.in(now)).changes());
                 });
@@ -82,6 +81,12 @@ public final class AuditForwarding {
                 TEST_SYSLOG,
                 describe(request),
                 () -> forwarder.test(request.resolve(SyslogTarget.in(shared.current()))));
+    }
+
+    private void requireLevel(FeatureLevel level, String feature) {
+        if (!features.isEnabled(level)) {
+            throw new ManagementException(Reason.INVALID, features.obstacle(level, feature));
+        }
     }
 
     private Change describe(SyslogRequest request) {

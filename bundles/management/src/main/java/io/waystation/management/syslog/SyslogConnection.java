@@ -2,6 +2,7 @@ package io.waystation.management.syslog;
 
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.outbound.ClientTls;
 import io.waystation.spi.text.Text;
 
 import org.jspecify.annotations.Nullable;
@@ -15,10 +16,10 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
-import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -85,14 +86,15 @@ final class SyslogConnection implements AutoCloseable {
                     + ", "
                     + socket.getSession().getPeerPrincipal();
         } catch (IOException e) {
+            Optional<Text> refusal = ClientTls.refusal(e);
             throw new ManagementException(
                     Reason.FAILED,
-                    e.getCause() instanceof CertificateException
+                    refusal.isPresent()
                             ? Text.of(
                                             "SYSLOG_CERTIFICATE_REFUSED",
                                             "The syslog receiver's certificate is refused; check"
                                                     + " the CA certificates and the name: {0}",
-                                            rootMessage(e))
+                                            refusal.get())
                                     .at("host")
                             : Text.of(
                                             "SYSLOG_TLS_FAILED",
@@ -103,12 +105,12 @@ final class SyslogConnection implements AutoCloseable {
         }
     }
 
-    void write(List<byte[]> frames) {
+    void write(List<byte[]> messages) {
         transfer(
                 () -> {
                     OutputStream out = new BufferedOutputStream(socket().getOutputStream());
-                    for (byte[] frame : frames) {
-                        out.write(frame);
+                    for (byte[] message : messages) {
+                        settings.framing().write(out, message);
                     }
                     out.flush();
                 });
@@ -199,12 +201,6 @@ final class SyslogConnection implements AutoCloseable {
         if (hasTimedOut) {
             throw new IOException("no response within " + timeout.toSeconds() + " s");
         }
-    }
-
-    private static String rootMessage(Throwable error) {
-        return error.getCause() == null
-                ? String.valueOf(error.getMessage())
-                : rootMessage(error.getCause());
     }
 
     /** Closes the TCP connection, which never blocks. Thread-safe. */

@@ -1,6 +1,7 @@
 package io.waystation.management.syslog;
 
 import io.waystation.management.TestReport;
+import io.waystation.management.outbound.Outbound;
 
 import java.time.Duration;
 import java.util.List;
@@ -27,20 +28,20 @@ record SyslogDelivery(Duration settle, Duration timeout) {
 
     /** Supplies the messages of a batch. */
     interface Batch {
-        /** Passes the frames to the writer, in one or more parts. */
+        /** Passes the messages to the writer, in one or more parts. */
         void writeTo(Consumer<List<byte[]>> writer);
     }
 
     /** Returns the steps that ran. The batch has arrived only if all have passed. */
-    TestReport deliver(SyslogTarget target, Batch batch) {
+    TestReport deliver(SyslogTarget target, Outbound outbound, Batch batch) {
         TestReport.Builder report = new TestReport.Builder();
         try (SyslogConnection witness = new SyslogConnection(target.settings(), timeout);
                 SyslogConnection data = new SyslogConnection(target.settings(), timeout)) {
             return report.run(
                     () -> {
                         step(report, "connect", witness::connect);
-                        step(report, "tls", () -> witness.handshake(target.sockets()));
-                        step(report, "send", () -> send(data, target, batch));
+                        step(report, "tls", () -> witness.handshake(target.sockets(outbound)));
+                        step(report, "send", () -> send(data, target, outbound, batch));
                         step(report, "confirm", () -> confirm(data, witness));
                     });
         }
@@ -50,9 +51,10 @@ record SyslogDelivery(Duration settle, Duration timeout) {
         String unused = report.step(name, work, detail -> detail);
     }
 
-    private static String send(SyslogConnection data, SyslogTarget target, Batch batch) {
+    private static String send(
+            SyslogConnection data, SyslogTarget target, Outbound outbound, Batch batch) {
         String unusedAddress = data.connect();
-        String unusedPeer = data.handshake(target.sockets());
+        String unusedPeer = data.handshake(target.sockets(outbound));
         batch.writeTo(data::write);
         return "";
     }

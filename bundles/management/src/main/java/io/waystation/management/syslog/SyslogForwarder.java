@@ -4,6 +4,7 @@ import io.waystation.controller.KeyValues;
 import io.waystation.management.ManagementException;
 import io.waystation.management.TestReport;
 import io.waystation.management.audit.AuditStore;
+import io.waystation.management.outbound.Outbound;
 import io.waystation.management.rpc.NodeCall;
 import io.waystation.management.rpc.NodeCalls;
 import io.waystation.management.syslog.ForwardingStatus.State;
@@ -161,7 +162,7 @@ public final class SyslogForwarder implements NodeAlarmSource, AutoCloseable {
         }
         idlePolls = 0;
         RecordBatch batch = new RecordBatch(store, cluster, logs, confirmed);
-        TestReport result = delivery.deliver(target, batch);
+        TestReport result = delivery.deliver(target, Outbound.in(settings.get()), batch);
         if (!result.passed()) {
             recordFailure(result.steps().getLast().detail());
             return false;
@@ -320,9 +321,10 @@ public final class SyslogForwarder implements NodeAlarmSource, AutoCloseable {
 
     /** Sends a test message from this node. */
     TestReport test(SyslogTarget target) {
-        byte[] frame =
+        byte[] message =
                 SyslogMessage.test(cluster, transport.self().value(), System.currentTimeMillis());
-        return delivery.deliver(target, writer -> writer.accept(List.of(frame)));
+        return delivery.deliver(
+                target, Outbound.in(settings.get()), writer -> writer.accept(List.of(message)));
     }
 
     @Override

@@ -19,8 +19,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Encodes RFC 5424 messages with the framing of RFC 5425. The body is JSON in printable ASCII, so
- * users' text can neither end a line nor depend on the receiver's character set. Stateless.
+ * Encodes RFC 5424 messages. The body is JSON in printable ASCII, so users' text can neither end a
+ * line nor depend on the receiver's character set. Stateless.
  */
 final class SyslogMessage {
     /** Below the 8,192 bytes that RFC 5425 recommends, and rsyslog's default limit of 8,096. */
@@ -60,13 +60,14 @@ final class SyslogMessage {
             body.set("truncated", JSON.valueToTree(truncated));
             message = header + text(body);
         }
-        return frame(message);
+        return message.getBytes(StandardCharsets.US_ASCII);
     }
 
     /** Encodes the message of the connection test, which is not an audit record. */
     static byte[] test(String cluster, String node, long nowMs) {
         ObjectNode body = JSON.createObjectNode().put("cluster", cluster).put("test", true);
-        return frame(header(NOTICE, nowMs, node, "TEST") + text(body));
+        return (header(NOTICE, nowMs, node, "TEST") + text(body))
+                .getBytes(StandardCharsets.US_ASCII);
     }
 
     private static String shortened(String text) {
@@ -99,9 +100,5 @@ final class SyslogMessage {
         } catch (JsonProcessingException e) {
             throw new IllegalStateException(e);
         }
-    }
-
-    private static byte[] frame(String message) {
-        return (message.length() + " " + message).getBytes(StandardCharsets.US_ASCII);
     }
 }

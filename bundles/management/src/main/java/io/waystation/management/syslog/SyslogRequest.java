@@ -20,7 +20,8 @@ import javax.net.ssl.SNIHostName;
  * An operator's input for the syslog receiver. {@link SyslogSettings} describes most fields.
  *
  * @param clientKey the unencrypted PEM key of the client certificate; empty keeps the stored key
- * @param resend whether to send all retained records again, as a new host or port also does
+ * @param resend whether to send all retained records again, as a new host, port or framing also
+ *     does
  */
 public record SyslogRequest(
         @Default("true") boolean enabled,
@@ -30,6 +31,7 @@ public record SyslogRequest(
         @Default("") String authorities,
         @Default("") String clientCertificate,
         @Default("") String clientKey,
+        @Default("OCTET_COUNTING") SyslogFraming framing,
         @Default("false") boolean resend) {
 
     private static final int PEM_CHARS_MAX = 16_000;
@@ -70,10 +72,11 @@ public record SyslogRequest(
                         port,
                         bare(serverName),
                         Pem.of(trusted()),
-                        identity.map(each -> Pem.of(each.chain())).orElse(""));
+                        identity.map(each -> Pem.of(each.chain())).orElse(""),
+                        framing);
         String generation =
                 stored.filter(old -> old.settings().address().equalsIgnoreCase(settings.address()))
-                        .filter(_ -> !resend)
+                        .filter(old -> old.settings().framing() == framing && !resend)
                         .map(SyslogTarget::generation)
                         .orElseGet(() -> UUID.randomUUID().toString());
         return new SyslogTarget(

@@ -1,8 +1,8 @@
 package io.waystation.management.syslog;
 
-import io.waystation.spi.tls.Pem;
+import io.waystation.management.outbound.ClientTls;
 
-import java.util.List;
+import java.util.Objects;
 
 /**
  * The syslog receiver of the cluster's audit logs, without secrets. Immutable.
@@ -10,7 +10,7 @@ import java.util.List;
  * @param enabled false while forwarding is paused; it then continues where it stopped
  * @param host a host name or an IP address; empty if no receiver was ever saved
  * @param serverName the name that the receiver's certificate must have; empty for {@code host}
- * @param authorities the trusted certificates as PEM; empty for those of the Java runtime
+ * @param authorities the trusted certificates as PEM; empty for the defaults
  * @param clientCertificate the chain that the nodes present, as PEM; empty for none
  */
 public record SyslogSettings(
@@ -19,9 +19,16 @@ public record SyslogSettings(
         int port,
         String serverName,
         String authorities,
-        String clientCertificate) {
+        String clientCertificate,
+        SyslogFraming framing) {
 
-    static final SyslogSettings NONE = new SyslogSettings(false, "", 6514, "", "", "");
+    static final SyslogSettings NONE =
+            new SyslogSettings(false, "", 6514, "", "", "", SyslogFraming.OCTET_COUNTING);
+
+    public SyslogSettings {
+        // Earlier releases neither store nor read the framing.
+        framing = Objects.requireNonNullElse(framing, SyslogFraming.OCTET_COUNTING);
+    }
 
     /** Returns the host and the port. */
     public String address() {
@@ -32,22 +39,13 @@ public record SyslogSettings(
     String summary() {
         return host.isEmpty()
                 ? ""
-                : "%s enabled=%s serverName=%s authorities=%s clientCertificate=%s"
+                : "%s enabled=%s serverName=%s authorities=%s clientCertificate=%s framing=%s"
                         .formatted(
                                 address(),
                                 enabled,
                                 serverName,
-                                describe(authorities),
-                                describe(clientCertificate));
-    }
-
-    private static List<String> describe(String pem) {
-        return Pem.certificates(pem).stream()
-                .map(
-                        each ->
-                                each.getSubjectX500Principal()
-                                        + " #"
-                                        + each.getSerialNumber().toString(16))
-                .toList();
+                                ClientTls.describe(authorities),
+                                ClientTls.describe(clientCertificate),
+                                framing);
     }
 }

@@ -4,22 +4,17 @@ import io.waystation.controller.DocumentType;
 import io.waystation.controller.KeyValues;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.outbound.Outbound;
 import io.waystation.management.state.StoredDocument;
-import io.waystation.management.state.TrustedAuthorities;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.text.Text;
-import io.waystation.spi.tls.TlsContexts;
 import io.waystation.spi.tls.TlsIdentity;
 
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
 import javax.net.ssl.SSLSocketFactory;
-import javax.net.ssl.TrustManagerFactory;
-import javax.net.ssl.X509TrustManager;
 
 /**
  * The cluster's syslog receiver, as it is stored. Immutable.
@@ -60,7 +55,7 @@ record SyslogTarget(SyslogSettings settings, String generation, String clientKey
         return changes;
     }
 
-    SSLSocketFactory sockets() {
+    SSLSocketFactory sockets(Outbound outbound) {
         if (!settings.clientCertificate().isEmpty() && clientKey.isEmpty()) {
             throw Reason.FAILED
                     .because(
@@ -73,20 +68,10 @@ record SyslogTarget(SyslogSettings settings, String generation, String clientKey
                     Optional.of(clientKey)
                             .filter(key -> !key.isEmpty())
                             .map(key -> TlsIdentity.parse(key + settings.clientCertificate()));
-            return TlsContexts.create(() -> identity, trust()).getSocketFactory();
-        } catch (GeneralSecurityException | WaystationException e) {
+            return outbound.tls(settings.authorities(), identity).getSocketFactory();
+        } catch (WaystationException e) {
             throw new ManagementException(Reason.FAILED, Text.of(e), e);
         }
-    }
-
-    private X509TrustManager trust() throws GeneralSecurityException {
-        if (!settings.authorities().isEmpty()) {
-            return (X509TrustManager)
-                    TrustedAuthorities.of(settings.authorities()).getTrustManagers()[0];
-        }
-        TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
-        factory.init((KeyStore) null);
-        return (X509TrustManager) factory.getTrustManagers()[0];
     }
 
     /** Omits the key. */

@@ -13,6 +13,7 @@ import io.waystation.management.state.Controller;
 import io.waystation.management.state.DamageAlarms;
 import io.waystation.management.state.KeyValueCache;
 import io.waystation.management.state.SecretEntries;
+import io.waystation.management.state.SecretFeature;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.alarm.NodeAlarmSource;
@@ -107,7 +108,8 @@ public final class SettingsBackup {
 
     /**
      * Adds the settings to a backup directory, unless it already contains them. If the controller
-     * has no leader, they are taken from this node's local copies.
+     * has no leader, they are taken from this node's local copies. They are encrypted with this
+     * node's passphrase, or else with that of the cluster's backups.
      *
      * @return a warning for the operator if the local copies were used, because they may be stale
      */
@@ -117,14 +119,13 @@ public final class SettingsBackup {
             return Optional.empty();
         }
         try {
-            Captured captured = capture();
-            captured.settings()
-                    .write(
-                            file,
-                            passphraseFile.isEmpty()
-                                    ? ""
-                                    : BackupSettings.readPassphrase(
-                                            data.resolveSibling(passphraseFile)));
+            Source source = source();
+            String passphrase =
+                    passphraseFile.isEmpty()
+                            ? ServiceCredentials.clusterPassphrase(store.current())
+                            : BackupSettings.readPassphrase(data.resolveSibling(passphraseFile));
+            Captured captured = capture(source, !passphrase.isEmpty());
+            captured.settings().write(file, passphrase);
             return captured.warning();
         } catch (IOException | ManagementException | WaystationException e) {
             throw new WaystationException(
@@ -145,11 +146,21 @@ public final class SettingsBackup {
      * Returns the shared key-values, the configuration, the topology and the certificates. If the
      * controller has no leader, they are taken from this node's local copies.
      *
+     * @param isEncrypted whether a passphrase protects the backup; see {@link ServiceCredentials}
      * @throws ManagementException FAILED if this node's files cannot be read
      */
-    public Captured capture() {
-        Source source = source();
-        Map<String, String> values = inBackupForm(store.current().values());
+    public Captured capture(boolean isEncrypted) {
+        return capture(source(), isEncrypted);
+    }
+
+    private Captured capture(Source source, boolean isEncrypted) {
+        KeyValues shared = store.current();
+        Map<String, String> values =
+                inBackupForm(isEncrypted ? shared.values() : ServiceCredentials.omitFrom(shared));
+        List<SecretFeature> omitted = ServiceCredentials.omittedIn(values);
+        if (!omitted.isEmpty()) {
+            LOG.warn("The backup has no passphrase, so it omits the settings of {}", omitted);
+        }
         values.keySet()
                 .removeIf(key -> DocumentType.of(key).scope() == DocumentType.Scope.OPERATION);
         values.replaceAll(Accounts::withoutLockout);
@@ -334,23 +345,21 @@ public final class SettingsBackup {
 
     private static Map<String, String> changes(KeyValues shared, BackupSettings restored) {
         Map<String, String> changes = new TreeMap<>();
+        Map<String, String> values =
+                ServiceCredentials.complete(restored.values(), shared.values());
         for (SettingsSection section : SettingsSection.values()) {
-            changes.putAll(section.changes(shared.values(), restored.values()));
+            changes.putAll(section.changes(shared.values(), values));
         }
-        restored.values()
-                .forEach(
-                        (key, value) -> {
-                            if (key.startsWith(INSTALLED)) {
-                                changes.put(key.substring(INSTALLED.length()), value);
-                            } else if (key.startsWith(REMOVED)) {
-                                shared.values().keySet().stream()
-                                        .filter(
-                                                each ->
-                                                        each.startsWith(
-                                                                key.substring(REMOVED.length())))
-                                        .forEach(each -> changes.put(each, ""));
-                            }
-                        });
+        values.forEach(
+                (key, value) -> {
+                    if (key.startsWith(INSTALLED)) {
+                        changes.put(key.substring(INSTALLED.length()), value);
+                    } else if (key.startsWith(REMOVED)) {
+                        shared.values().keySet().stream()
+                                .filter(each -> each.startsWith(key.substring(REMOVED.length())))
+                                .forEach(each -> changes.put(each, ""));
+                    }
+                });
         // Values that were read without the key say nothing about the secrets.
         return restored.values().containsKey(SecretEntries.OMITTED)
                 ? withoutSecrets(changes)

@@ -27,6 +27,7 @@ enum SettingsSection implements MirroredSection {
     CLIENT_CERTIFICATES("client-certificates\\..*", new CertificateMergeRules()),
     SIGN_IN("sign-in\\..*", new Bundles(List.of("sign-in.oidc."), true)),
     AUDIT_SYSLOG("audit-syslog\\..*", new Bundles(List.of("audit-syslog."), false)),
+    OUTBOUND_TRUST("outbound\\.authorities", new Bundles(List.of(), true)),
     CONSOLE("setting\\..*", new Bundles(List.of("setting.MAIL_", "setting.WEB_HOOK"), false)),
     QUOTAS("quota\\..*", new QuotaMergeRules());
 

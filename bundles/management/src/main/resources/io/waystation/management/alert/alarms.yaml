@@ -1276,7 +1276,7 @@
 - name: SECRETS_DISCARDED
   severity: warning
   scope: node
-  condition: the named features, such as the backup schedule, stay off since their secrets were discarded
+  condition: the named features, such as the backup schedule, stay off since their secrets were discarded or missing from a restored backup
   en:
     title: Secrets discarded
     remedy: Set up the affected features again.
@@ -1350,6 +1350,19 @@
   zh:
     title: 通知发送失败
     remedy: 请发送测试通知以检查接收端。
+  page: settings
+  manual: monitoring.md#notifications
+
+- name: NOTIFICATION_SET_ASIDE
+  severity: warning
+  scope: node
+  condition: in the last 24 hours, an event was given up because the receiver kept rejecting it while it accepted others
+  en:
+    title: Notification set aside
+    remedy: Read the event in the node's log, and check the receiver's filters.
+  zh:
+    title: 通知已被搁置
+    remedy: 请在节点日志中查看该事件，并检查接收端的过滤规则。
   page: settings
   manual: monitoring.md#notifications
 

@@ -9,6 +9,7 @@ import com.icegreen.greenmail.util.ServerSetup;
 
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.outbound.Outbound;
 
 import jakarta.mail.internet.InternetAddress;
 import jakarta.mail.internet.MimeMessage;
@@ -37,7 +38,8 @@ final class MailServerTest {
 
     private MailServer as(String user) {
         URI uri = URI.create("smtp://127.0.0.1:" + server.getSmtp().getPort());
-        return new MailServer(uri, user, "secret", "", "ops@example.org, night@example.org", "");
+        return new MailServer(
+                uri, user, "secret", "", "ops@example.org, night@example.org", "", Outbound.NONE);
     }
 
     @Test
@@ -56,7 +58,7 @@ final class MailServerTest {
         URI uri = URI.create("smtp://127.0.0.1:" + server.getSmtp().getPort());
         String to = "张三 <zhang@example.org>，\"李四, 运维\"<li@example.org>；wang@例子.example";
         Setting.MAIL_TO.check(to);
-        new MailServer(uri, "", "", "消息队列 <mq@example.org>", to, "")
+        new MailServer(uri, "", "", "消息队列 <mq@example.org>", to, "", Outbound.NONE)
                 .send(Map.of("text", "2 begun\nfirst\nsecond"));
         assertTrue(server.waitForIncomingEmail(3));
         MimeMessage mail = server.getReceivedMessages()[0];

@@ -8,6 +8,8 @@ import com.icegreen.greenmail.util.GreenMail;
 import com.icegreen.greenmail.util.ServerSetup;
 
 import io.waystation.management.ManagementException;
+import io.waystation.management.outbound.Outbound;
+import io.waystation.management.outbound.OutboundRequest;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -16,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -76,10 +79,12 @@ class MailTrustTest {
     }
 
     @Test
-    void deliversWithAFingerprintOrACertificateFile() {
+    void deliversWithAFingerprintACertificateFileOrTheCompanyCa() throws IOException {
         send("localhost", "sha256 Fingerprint=" + fingerprint);
         send("127.0.0.1", pemFile);
-        assertEquals(2, RELAY.getReceivedMessages().length);
+        String pem = Files.readString(Path.of(pemFile));
+        send("127.0.0.1", "", new OutboundRequest("", "", "", "", pem).resolve(Outbound.NONE));
+        assertEquals(3, RELAY.getReceivedMessages().length);
     }
 
     @Test
@@ -101,13 +106,18 @@ class MailTrustTest {
     }
 
     private static void send(String host, String trust) {
+        send(host, trust, Outbound.NONE);
+    }
+
+    private static void send(String host, String trust, Outbound outbound) {
         new MailServer(
                         URI.create("smtps://" + host + ":" + RELAY.getSmtps().getPort()),
                         "",
                         "",
                         "",
                         "ops@example.org",
-                        trust)
+                        trust,
+                        outbound)
                 .send(Map.of("text", "test"));
     }
 }

@@ -13,6 +13,7 @@ import io.waystation.management.connect.ReplicaFacts;
 import io.waystation.management.notification.Origin;
 import io.waystation.management.notification.OutboxCopies;
 import io.waystation.management.notification.WebHookFormat;
+import io.waystation.management.outbound.Outbound;
 import io.waystation.management.rpc.NodeCalls;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.alarm.ReplicaAlarm;
@@ -59,6 +60,10 @@ final class NotifierTest {
     private final Path directory;
     private volatile WebHookFormat format = WebHookFormat.GENERIC;
     private volatile boolean isRefusing;
+
+    /** DingTalk's code for a rate limit, unless a test sets another. */
+    private volatile int errorCode = 130101;
+
     private volatile String forbiddenWord = "unused";
 
     /** A node with a real transport. Node n1 connects to n2. */
@@ -86,7 +91,7 @@ final class NotifierTest {
                     new Notifier(
                             () -> new Origin("Payments", "east", name),
                             "webhook",
-                            () -> Optional.of(new WebHook(address, format, "")),
+                            () -> Optional.of(new WebHook(address, format, "", Outbound.NONE)),
                             () -> isSender,
                             new OutboxCopies(
                                     "webhook",
@@ -133,7 +138,9 @@ final class NotifierTest {
                 accepted.add(body);
             }
             String response =
-                    isRefused ? "{\"errcode\":130101}" : "{\"errcode\":0,\"code\":0,\"ok\":true}";
+                    isRefused
+                            ? "{\"errcode\":" + errorCode + "}"
+                            : "{\"errcode\":0,\"code\":0,\"ok\":true}";
             exchange.sendResponseHeaders(
                     isRefused && format == WebHookFormat.GENERIC ? 400 : 200, 0);
             exchange.getResponseBody().write(response.getBytes(StandardCharsets.UTF_8));
@@ -191,8 +198,35 @@ final class NotifierTest {
 
     @ParameterizedTest
     @EnumSource(names = {"GENERIC", "DINGTALK"})
-    void anEventThatIsAlwaysRejectedHoldsBackNoOther(WebHookFormat used) throws Exception {
+    void anEventThatIsAlwaysRejectedIsSetAsideAndReported(WebHookFormat used) throws Exception {
         format = used;
+        errorCode = 430102;
+        forbiddenWord = BEGUN;
+        Map<Cause, Long> other = Map.of(new Cause("NO_MASTER", "g"), 0L);
+        Node node = alone();
+        node.check(3, FULL);
+        node.check(2 * CHECKS_PER_MINUTE, other);
+
+        assertEquals(List.of("begun: Broker group g has no master", OVER), events());
+        assertEquals(
+                List.of("NOTIFICATION_SET_ASIDE"),
+                node.notifier.alarms().stream().map(ReplicaAlarm::kind).toList());
+    }
+
+    @Test
+    void nothingIsSetAsideWhileTheReceiverRejectsEverything() throws Exception {
+        Node node = alone();
+        node.check(Notifier.WARM_UP_CHECKS, FULL);
+        isRefusing = true;
+        node.check(3 * CHECKS_PER_MINUTE, Map.of());
+        isRefusing = false;
+        node.check(1, Map.of());
+        assertEquals(List.of(BEGUN, OVER), events());
+    }
+
+    @Test
+    void anEventThatMeetsARateLimitWaitsAndHoldsBackNoOther() throws Exception {
+        format = WebHookFormat.DINGTALK;
         forbiddenWord = "g3";
         Map<Cause, Long> found = new HashMap<>();
         IntStream.range(0, 8).forEach(i -> found.put(new Cause("NO_MASTER", "g" + i), 0L));

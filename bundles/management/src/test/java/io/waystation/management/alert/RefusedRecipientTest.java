@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.management.ManagementException;
+import io.waystation.management.outbound.Outbound;
 
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -64,7 +65,8 @@ final class RefusedRecipientTest {
 
     private List<String> send(String to) {
         URI uri = URI.create("smtp://127.0.0.1:" + relay.getLocalPort());
-        return new MailServer(uri, "", "", "mq@example.org", to, "").send(Map.of("text", "alarm"));
+        return new MailServer(uri, "", "", "mq@example.org", to, "", Outbound.NONE)
+                .send(Map.of("text", "alarm"));
     }
 
     /** Serves one SMTP session, and returns the recipients of a complete message. */

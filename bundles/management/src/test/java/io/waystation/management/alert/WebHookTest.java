@@ -12,6 +12,7 @@ import com.sun.net.httpserver.HttpServer;
 
 import io.waystation.management.ManagementException;
 import io.waystation.management.notification.WebHookFormat;
+import io.waystation.management.outbound.Outbound;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -96,8 +97,8 @@ class WebHookTest {
                     }
                 });
         URI withUser = URI.create(uri.toString().replace("//", "//ops:p%40ss+%E5%AF%86@"));
-        new WebHook(withUser, WebHookFormat.GENERIC, "").send(ALARM);
-        new WebHook(uri, WebHookFormat.GENERIC, "").send(ALARM);
+        new WebHook(withUser, WebHookFormat.GENERIC, "", Outbound.NONE).send(ALARM);
+        new WebHook(uri, WebHookFormat.GENERIC, "", Outbound.NONE).send(ALARM);
         assertEquals(List.of("Basic b3BzOnBAc3Mr5a+G"), received.getFirst().get("Authorization"));
         assertFalse(received.getLast().containsKey("Authorization"));
         received.forEach(headers -> assertFalse(headers.containsKey("Upgrade")));
@@ -135,6 +136,6 @@ class WebHookTest {
                         exchange.getResponseBody().write(response.getBytes(StandardCharsets.UTF_8));
                     }
                 });
-        new WebHook(uri, format, "").send(ALARM);
+        new WebHook(uri, format, "", Outbound.NONE).send(ALARM);
     }
 }

@@ -107,7 +107,7 @@ final class DisasterCheckTest {
         return new BackupCheck(
                 new ClusterBackupStatus(
                         new ClusterBackupStatus.Settings(
-                                "/backups", "", "", "", "", false, 360, "", "", 7),
+                                "/backups", "", "", "", "", "", "", false, 360, "", "", 7),
                         0,
                         List.of(
                                 new VerifiedGroup("g1", NOW_MS, "n1", 1),

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.management.TestReport;
+import io.waystation.management.outbound.Outbound;
 import io.waystation.spi.tls.CertificateIssuer;
 import io.waystation.spi.tls.Pem;
 import io.waystation.spi.tls.TlsContexts;
@@ -128,10 +129,18 @@ final class SyslogDeliveryTest {
             Future<Boolean> unused = threads.submit(session);
             String trusted = Pem.of(identity.orElseThrow().chain());
             SyslogSettings settings =
-                    new SyslogSettings(true, "127.0.0.1", server.getLocalPort(), "", trusted, "");
+                    new SyslogSettings(
+                            true,
+                            "127.0.0.1",
+                            server.getLocalPort(),
+                            "",
+                            trusted,
+                            "",
+                            SyslogFraming.OCTET_COUNTING);
             try {
                 return delivery.deliver(
                         new SyslogTarget(settings, "", ""),
+                        Outbound.NONE,
                         writer -> writer.accept(List.of(new byte[bytes])));
             } finally {
                 done.countDown();

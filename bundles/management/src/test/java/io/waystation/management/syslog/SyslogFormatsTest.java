@@ -21,6 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,11 +51,12 @@ final class SyslogFormatsTest {
     }
 
     private static SyslogRequest request(String host, boolean resend) {
-        return new SyslogRequest(true, host, 6514, "", "", "", "", resend);
+        return new SyslogRequest(
+                true, host, 6514, "", "", "", "", SyslogFraming.OCTET_COUNTING, resend);
     }
 
     @Test
-    void framesAMessageOfRfc5424() {
+    void framesAMessageOfRfc5424() throws IOException {
         String message =
                 """
                 <109>1 2023-11-14T22:13:20.000Z n1 waystation - SIGN_IN - {"cluster":"shop",\
@@ -61,14 +64,20 @@ final class SyslogFormatsTest {
                 "action":"SIGN_IN","target":"a","before":"a","after":"a","result":"done",\
                 "previousHash":"p","hash":"h"}\
                 """;
-        assertEquals(message.length() + " " + message, encode("a"));
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        for (String name : List.of("OCTET_COUNTING", "NEWLINE")) {
+            SyslogFraming.valueOf(name).write(out, encode("a").getBytes(StandardCharsets.US_ASCII));
+        }
+        assertEquals(
+                message.length() + " " + message + message + "\n",
+                out.toString(StandardCharsets.US_ASCII));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"a\r\n\0\033[2J\177\"\\", "张三\u2028\u202e😀"})
     void escapesAndBoundsUsersText(String text) throws Exception {
         for (int repeats : List.of(1, 1_000)) {
-            String message = encode(text.repeat(repeats)).split(" ", 2)[1];
+            String message = encode(text.repeat(repeats));
             assertTrue(
                     message.length() <= SyslogMessage.BYTES_MAX && message.matches("\\p{Print}+"));
             JsonNode body = new ObjectMapper().readTree(message.substring(message.indexOf('{')));
@@ -128,7 +137,16 @@ final class SyslogFormatsTest {
         assertEquals(
                 Optional.of(
                         new SyslogTarget(
-                                new SyslogSettings(true, "siem", 6514, "s", "A", "C"), "g", "K")),
+                                new SyslogSettings(
+                                        true,
+                                        "siem",
+                                        6514,
+                                        "s",
+                                        "A",
+                                        "C",
+                                        SyslogFraming.OCTET_COUNTING),
+                                "g",
+                                "K")),
                 SyslogTarget.in(new KeyValues(1, values, List.of())));
 
         Path file =

@@ -79,7 +79,9 @@ final class SyslogForwarderTest {
     }
 
     private static KeyValues settings(int port) {
-        SyslogSettings receiver = new SyslogSettings(true, "127.0.0.1", port, "", "", "");
+        SyslogSettings receiver =
+                new SyslogSettings(
+                        true, "127.0.0.1", port, "", "", "", SyslogFraming.OCTET_COUNTING);
         return new KeyValues(1, new SyslogTarget(receiver, "g", "").changes(), List.of());
     }
 

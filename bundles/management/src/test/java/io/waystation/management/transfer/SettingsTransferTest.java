@@ -10,6 +10,7 @@ import io.waystation.controller.compat.SharedLimits;
 import io.waystation.management.Change;
 import io.waystation.management.metadata.NodeMetadata;
 import io.waystation.management.state.KeyValueCache;
+import io.waystation.management.state.SecretFeature;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.cluster.ClusterId;
@@ -160,6 +161,36 @@ final class SettingsTransferTest {
         assertEquals(
                 List.of(ADMIN, ADMIN, "ADMINISTRATOR hash 5 99 1"),
                 List.of(a.get("account.ann"), b.get("account.bob"), b.get("account.ann")));
+    }
+
+    @Test
+    void theSitesShareTheCompanyCasButNotTheProxy() {
+        a.put("outbound.authorities", "\"PEM\"");
+        a.put("outbound.proxy.settings", "{}");
+        exchange(a);
+        assertEquals(
+                List.of("\"PEM\"", ""),
+                List.of(b.get("outbound.authorities"), b.get("outbound.proxy.settings")));
+    }
+
+    @Test
+    void aRestoreKeepsOrReportsTheServicesThatAnUnencryptedBackupOmits() throws IOException {
+        Path etc = Files.createDirectory(a.data.resolveSibling("etc"));
+        Files.writeString(etc.resolve("waystation.properties"), "");
+        a.put("sign-in.ldap.secret.0", "hidden".repeat(400));
+        a.put("setting.MAIL_SERVER", "smtp://former");
+        a.put("setting.MAIL_PASSWORD", "hidden");
+        b.put("setting.MAIL_SERVER", "smtp://current");
+        new SettingsBackup(a.store, Optional.empty(), _ -> ClusterState.NONE, a.data, "")
+                .addTo(etc);
+
+        BackupSettings saved = BackupSettings.read(etc.resolve(BackupSettings.IN_BACKUP), "");
+        assertEquals(Map.of("omitted.LDAP", "true", "omitted.MAIL", "true"), saved.values());
+        saved.write(b.data.resolve(BackupSettings.PENDING), "");
+        new SettingsBackup(b.store, Optional.empty(), _ -> ClusterState.NONE, b.data, "")
+                .importPending(Optional.empty());
+        assertEquals("smtp://current", b.get("setting.MAIL_SERVER"));
+        assertEquals(List.of(SecretFeature.LDAP), SecretFeature.discardedIn(b.store.current()));
     }
 
     @Test

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
+import java.text.Normalizer;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Properties;
@@ -173,6 +174,11 @@ public record BackupSettings(
                             cipher(Cipher.DECRYPT_MODE, bytes, hasPassphrase ? passphrase : "")
                                     .doFinal(bytes, HEADER_BYTES, bytes.length - HEADER_BYTES)));
         } catch (GeneralSecurityException e) {
+            // The passphrase of cluster backups is stored in this form.
+            String normalized = Normalizer.normalize(passphrase, Normalizer.Form.NFKC).strip();
+            if (!normalized.equals(passphrase)) {
+                return decode(file, bytes, normalized);
+            }
             throw new WaystationException(
                     Category.ERROR,
                     file + " is damaged" + (hasPassphrase ? ", or the passphrase is wrong" : ""),

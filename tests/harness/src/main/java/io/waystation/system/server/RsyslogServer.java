@@ -34,7 +34,7 @@ public final class RsyslogServer implements AutoCloseable {
                    defaultNetstreamDriverCertFile="DIR/server.pem" defaultNetstreamDriverKeyFile="DIR/server.key")
             main_queue(queue.dequeueBatchSize="1" queue.dequeueSlowDown="5000" queue.workerThreads="1")
             module(load="imtcp" streamDriver.name="gtls" streamDriver.mode="1" %s)
-            input(type="imtcp" address="127.0.0.1" port="%d")
+            input(type="imtcp" address="127.0.0.1" port="%d" %s)
             template(name="fields" type="string"
                      string="%%protocol-version%% %%syslogfacility%% %%syslogseverity%% %%hostname%% %%app-name%% %%msgid%% %%msg%%\\n")
             if $inputname == "imtcp" then action(type="omfile" file="DIR/received" template="fields")
@@ -64,6 +64,11 @@ public final class RsyslogServer implements AutoCloseable {
      *     streamDriver.authMode}
      */
     public RsyslogServer(Path directory, String options) throws IOException {
+        this(directory, options, "");
+    }
+
+    /** Starts a server whose input has further parameters. */
+    public RsyslogServer(Path directory, String options, String inputOptions) throws IOException {
         Prerequisites.require(
                 Files.isExecutable(PROGRAM), "Install the packages rsyslog and rsyslog-gnutls");
         this.directory = Files.createDirectories(directory);
@@ -74,7 +79,9 @@ public final class RsyslogServer implements AutoCloseable {
         Files.writeString(directory.resolve("received"), "");
         Files.writeString(
                 directory.resolve("rsyslog.conf"),
-                CONFIGURATION.formatted(options, port).replace("DIR", directory.toString()));
+                CONFIGURATION
+                        .formatted(options, port, inputOptions)
+                        .replace("DIR", directory.toString()));
         process = launch();
     }
 

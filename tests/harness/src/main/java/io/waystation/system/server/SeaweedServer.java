@@ -12,6 +12,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,7 +40,9 @@ public final class SeaweedServer implements AutoCloseable {
     private static final String IDENTITIES =
             """
             {"identities": [{"name": "test", "actions": ["Read", "Write", "List"],
-              "credentials": [{"accessKey": "%s", "secretKey": "%s"}]}]}
+              "credentials": [{"accessKey": "%s", "secretKey": "%s"}]},
+             {"name": "owner", "actions": ["Admin"],
+              "credentials": [{"accessKey": "owner", "secretKey": "key-of-the-owner"}]}]}
             """
                     .formatted(ACCESS_KEY, SECRET_KEY);
 
@@ -158,6 +161,32 @@ public final class SeaweedServer implements AutoCloseable {
                                 HttpRequest.BodyPublishers.ofByteArray(new byte[bytes]))
                         .build();
         return http.send(request, HttpResponse.BodyHandlers.discarding()).statusCode() < 300;
+    }
+
+    /** Creates a bucket in which Object Lock retains every version for a day. */
+    public void createLockedBucket(String name) throws IOException {
+        putAsOwner(name, "");
+        putAsOwner(
+                name + "?object-lock=",
+                """
+                <ObjectLockConfiguration><ObjectLockEnabled>Enabled</ObjectLockEnabled><Rule>
+                <DefaultRetention><Mode>COMPLIANCE</Mode><Days>1</Days></DefaultRetention>
+                </Rule></ObjectLockConfiguration>
+                """);
+    }
+
+    private void putAsOwner(String path, String body) throws IOException {
+        String options =
+                "curl -q -sS --fail-with-body --noproxy * -X PUT --aws-sigv4 aws:amz:us-east-1:s3"
+                    + " -u owner:key-of-the-owner -H x-amz-content-sha256:UNSIGNED-PAYLOAD -H"
+                    + " x-amz-bucket-object-lock-enabled:true -H content-type:application/xml -d";
+        List<String> command = new ArrayList<>(List.of(options.split(" ", -1)));
+        command.addAll(List.of(body, endpoint() + "/" + path));
+        Process curl = new ProcessBuilder(command).redirectErrorStream(true).start();
+        String output = new String(curl.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        if (curl.onExit().join().exitValue() != 0) {
+            throw new IOException("curl failed: " + output);
+        }
     }
 
     private int port(String name) {

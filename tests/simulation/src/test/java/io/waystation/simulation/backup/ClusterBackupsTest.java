@@ -13,6 +13,7 @@ import io.waystation.management.backup.repository.BackupRepository;
 import io.waystation.management.backup.repository.BackupTarget;
 import io.waystation.management.backup.repository.ClusterBackup;
 import io.waystation.management.backup.repository.GroupCopy;
+import io.waystation.management.outbound.Outbound;
 import io.waystation.nameserver.LocalNameServer;
 import io.waystation.simulation.cluster.RawClient;
 import io.waystation.simulation.embedded.CapturedLogs;
@@ -245,7 +246,8 @@ final class ClusterBackupsTest {
         assertTrue(after.at("/0/takenMs").asLong() > before.at("/0/takenMs").asLong());
         assertEquals(before.get(1), after.get(1));
         assertEquals(0, after.at("/2/takenMs").asLong());
-        try (BackupRepository repository = BackupRepository.open(BackupTarget.directory(target))) {
+        try (BackupRepository repository =
+                BackupRepository.open(BackupTarget.directory(target), Outbound.NONE)) {
             ClusterBackup partial = repository.list().backups().getFirst();
             assertEquals(List.of(partial, complete), repository.list().backups());
             assertEquals(complete.group("g2"), partial.group("g2"));
@@ -270,7 +272,8 @@ final class ClusterBackupsTest {
 
         ClusterBackup backup = onlyBackup();
         Path copy = Files.createTempDirectory(directory, "download");
-        try (BackupRepository repository = BackupRepository.open(BackupTarget.directory(target))) {
+        try (BackupRepository repository =
+                BackupRepository.open(BackupTarget.directory(target), Outbound.NONE)) {
             repository.download(backup, "g1", copy, (_, _) -> {});
         }
         assertEquals(bytesIn(copy), run.path("bytes").asLong());
@@ -322,7 +325,8 @@ final class ClusterBackupsTest {
 
     /** Waits until pruning has left one backup, and returns it. */
     private ClusterBackup onlyBackup() throws Exception {
-        try (BackupRepository repository = BackupRepository.open(BackupTarget.directory(target))) {
+        try (BackupRepository repository =
+                BackupRepository.open(BackupTarget.directory(target), Outbound.NONE)) {
             await("one backup", () -> repository.list().backups().size() == 1);
             return repository.list().backups().getFirst();
         }
@@ -331,7 +335,8 @@ final class ClusterBackupsTest {
     private void assertBackupHasAllMessages() throws Exception {
         ClusterBackup backup = onlyBackup();
         Path copy = Files.createTempDirectory(directory, "download");
-        try (BackupRepository repository = BackupRepository.open(BackupTarget.directory(target))) {
+        try (BackupRepository repository =
+                BackupRepository.open(BackupTarget.directory(target), Outbound.NONE)) {
             repository.download(backup, "g1", copy, (_, _) -> {});
             assertTrue(
                     BackupSettings.decode("state", repository.controllerState(backup), "")

@@ -8,7 +8,7 @@ import com.unboundid.ldap.sdk.LDAPException;
 import com.unboundid.ldif.LDIFReader;
 
 import io.waystation.drill.cluster.FreePorts;
-import io.waystation.management.state.TrustedAuthorities;
+import io.waystation.management.outbound.Outbound;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -91,8 +91,7 @@ public final class DirectoryProcess implements AutoCloseable {
 
     /** Applies one LDIF record as the directory's administrator. */
     void apply(String... ldif) throws Exception {
-        SSLContext tls = SSLContext.getInstance("TLS");
-        tls.init(null, TrustedAuthorities.of(ca()).getTrustManagers(), null);
+        SSLContext tls = Outbound.NONE.tls(ca());
         try (LDAPConnection connection =
                 new LDAPConnection(tls.getSocketFactory(), "127.0.0.1", tlsPort)) {
             bindAsAdministrator(connection);

@@ -141,6 +141,37 @@ final class SyslogForwardingTest {
     }
 
     @Test
+    void aLineBasedReceiverGetsEveryRecordOnceTheFramingIsCorrected(@TempDir Path directory)
+            throws Exception {
+        try (RsyslogServer syslog =
+                        new RsyslogServer(
+                                directory.resolve("syslog"),
+                                ANONYMOUS,
+                                "supportOctetCountedFraming=\"off\"");
+                SiteNodes nodes = new SiteNodes(directory)) {
+            nodes.startStandalone("a1");
+            NodeApi api = nodes.administrator("a1");
+            audit(api, 20);
+            JsonNode unused = api.put(SYSLOG, target(syslog));
+            awaitDelivered(nodes, api);
+            assertTrue(syslog.messages().size() < 20);
+
+            unused = api.put("/outbound", Map.of("authorities", syslog.authorityPem()));
+            unused =
+                    api.put(
+                            SYSLOG,
+                            with(with(target(syslog), "authorities", ""), "framing", "NEWLINE"));
+            awaitDelivered(nodes, api);
+            assertEquals(
+                    hashes(api),
+                    syslog.messages().stream()
+                            .filter(message -> message.version() == 1)
+                            .map(message -> body(message).path("hash").asText())
+                            .collect(Collectors.toSet()));
+        }
+    }
+
+    @Test
     void usersTextArrivesAsOneBoundedMessage(@TempDir Path directory) throws Exception {
         try (RsyslogServer syslog = new RsyslogServer(directory.resolve("syslog"), ANONYMOUS);
                 SiteNodes nodes = new SiteNodes(directory)) {

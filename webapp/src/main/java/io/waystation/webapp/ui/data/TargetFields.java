@@ -1,7 +1,9 @@
 package io.waystation.webapp.ui.data;
 
 import com.vaadin.flow.component.Component;
+import com.vaadin.flow.component.HasValue;
 import com.vaadin.flow.component.formlayout.FormLayout;
+import com.vaadin.flow.component.select.Select;
 import com.vaadin.flow.component.textfield.Autocomplete;
 import com.vaadin.flow.component.textfield.PasswordField;
 import com.vaadin.flow.component.textfield.TextArea;
@@ -29,6 +31,9 @@ final class TargetFields extends FormLayout {
     private final TextField region = labelled(new TextField(), "region");
     private final TextField accessKey = labelled(new TextField(), "accessKey");
     private final PasswordField secretKey = labelled(new PasswordField(), "secretKey");
+    private final PasswordField sessionToken = labelled(new PasswordField(), "sessionToken");
+    private final TextField credentialsFile = labelled(new TextField(), "credentialsFile");
+    private final Select<String> addressing = new Select<>();
     private final TextArea caCertificate = labelled(new TextArea(), "caCertificate");
     private final PasswordField passphrase = labelled(new PasswordField(), "passphrase");
 
@@ -42,9 +47,16 @@ final class TargetFields extends FormLayout {
         caCertificate.setMaxRows(3);
         secretKey.setAutocomplete(Autocomplete.NEW_PASSWORD);
         passphrase.setAutocomplete(Autocomplete.NEW_PASSWORD);
+        sessionToken.setAutocomplete(Autocomplete.NEW_PASSWORD);
+        credentialsFile.setHelperText(getTranslation("target.credentialsFile.help"));
+        addressing.setId("target-addressing");
+        addressing.setLabel(getTranslation("target.addressing"));
+        addressing.setItems("auto", "path", "virtual");
+        addressing.setItemLabelGenerator(style -> getTranslation("target.addressing." + style));
+        addressing.setValue("auto");
         add(location, 2);
         add(endpoint, region, accessKey, secretKey);
-        add(caCertificate, 2);
+        add(sessionToken, credentialsFile, addressing, caCertificate);
         add(passphrase);
         showBucketFields();
     }
@@ -60,7 +72,15 @@ final class TargetFields extends FormLayout {
     }
 
     private void showBucketFields() {
-        List.<Component>of(endpoint, region, accessKey, secretKey, caCertificate)
+        List.<Component>of(
+                        endpoint,
+                        region,
+                        accessKey,
+                        secretKey,
+                        sessionToken,
+                        credentialsFile,
+                        addressing,
+                        caCertificate)
                 .forEach(field -> field.setVisible(isBucket()));
     }
 
@@ -72,6 +92,8 @@ final class TargetFields extends FormLayout {
             region.setValue(saved.region());
             accessKey.setValue(saved.accessKey());
             caCertificate.setValue(saved.caCertificate());
+            credentialsFile.setValue(saved.credentialsFile());
+            addressing.setValue(saved.addressing().isEmpty() ? "auto" : saved.addressing());
             secretKey.setPlaceholder(getTranslation("target.unchanged"));
         }
         if (saved.isEncrypted()) {
@@ -96,7 +118,10 @@ final class TargetFields extends FormLayout {
                 ofBucket(accessKey),
                 ofBucket(secretKey),
                 ofBucket(caCertificate),
-                passphrase.getValue());
+                passphrase.getValue(),
+                ofBucket(addressing),
+                ofBucket(sessionToken),
+                ofBucket(credentialsFile));
     }
 
     /** Returns a request to save the target. A secret whose field is empty stays unchanged. */
@@ -110,6 +135,9 @@ final class TargetFields extends FormLayout {
                 ofBucket(secretKey).isEmpty() ? null : secretKey.getValue(),
                 ofBucket(caCertificate),
                 isEncrypted ? passphrase.getOptionalValue().orElse(null) : "",
+                ofBucket(addressing),
+                ofBucket(sessionToken).isEmpty() ? null : sessionToken.getValue(),
+                ofBucket(credentialsFile),
                 cadence.intervalMinutes(),
                 cadence.timeOfDay(),
                 cadence.timeZone(),
@@ -117,7 +145,7 @@ final class TargetFields extends FormLayout {
                 changePassphrase);
     }
 
-    private String ofBucket(TextFieldBase<?, String> field) {
+    private String ofBucket(HasValue<?, String> field) {
         return isBucket() ? field.getValue() : "";
     }
 }

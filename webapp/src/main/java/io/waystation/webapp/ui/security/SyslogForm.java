@@ -3,6 +3,7 @@ package io.waystation.webapp.ui.security;
 import com.vaadin.flow.component.checkbox.Checkbox;
 import com.vaadin.flow.component.formlayout.FormLayout;
 import com.vaadin.flow.component.html.Div;
+import com.vaadin.flow.component.select.Select;
 import com.vaadin.flow.component.textfield.Autocomplete;
 import com.vaadin.flow.component.textfield.IntegerField;
 import com.vaadin.flow.component.textfield.TextArea;
@@ -10,6 +11,7 @@ import com.vaadin.flow.component.textfield.TextField;
 import com.vaadin.flow.component.textfield.TextFieldBase;
 
 import io.waystation.management.syslog.AuditForwarding;
+import io.waystation.management.syslog.SyslogFraming;
 import io.waystation.management.syslog.SyslogRequest;
 import io.waystation.management.syslog.SyslogSettings;
 import io.waystation.webapp.ui.ConsoleView;
@@ -26,6 +28,7 @@ final class SyslogForm {
     private final Checkbox enabled = new Checkbox();
     private final TextField host = new TextField();
     private final IntegerField port = new IntegerField();
+    private final Select<SyslogFraming> framing = new Select<>();
     private final TextField serverName = new TextField();
     private final TextArea authorities = pemField();
     private final TextArea certificate = pemField();
@@ -44,6 +47,12 @@ final class SyslogForm {
         port.setId("syslog-port");
         port.setLabel(view.getTranslation("syslog.port"));
         port.setValue(stored.port());
+        framing.setId("syslog-framing");
+        framing.setLabel(view.getTranslation("syslog.framing"));
+        framing.setHelperText(view.getTranslation("syslog.framing.help"));
+        framing.setItems(SyslogFraming.values());
+        framing.setItemLabelGenerator(each -> view.getTranslation("syslog.framing." + each));
+        framing.setValue(stored.framing());
         configure(serverName, "syslog-name", "syslog.serverName", stored.serverName());
         configure(authorities, "syslog-authorities", "syslog.authorities", stored.authorities());
         configure(
@@ -76,7 +85,15 @@ final class SyslogForm {
     void open() {
         FormLayout fields =
                 new FormLayout(
-                        host, port, serverName, authorities, certificate, key, enabled, resend);
+                        host,
+                        port,
+                        framing,
+                        serverName,
+                        authorities,
+                        certificate,
+                        key,
+                        enabled,
+                        resend);
         new Form(view, view.getTranslation("syslog.form"))
                 .wide()
                 .with(fields, new Div(view.button("test-syslog", this::test)), report)
@@ -100,6 +117,7 @@ final class SyslogForm {
                 authorities.getValue(),
                 certificate.getValue(),
                 key.getValue(),
+                framing.getValue(),
                 resend.getValue());
     }
 }

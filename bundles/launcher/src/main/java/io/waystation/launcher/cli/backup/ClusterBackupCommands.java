@@ -40,7 +40,13 @@ final class ClusterBackupCommands {
             })
     static final class Schedule extends ConsoleCommand {
         private static final List<String> BUCKET_FIELDS =
-                List.of("endpoint", "region", "accessKey", "caCertificate");
+                List.of(
+                        "endpoint",
+                        "region",
+                        "accessKey",
+                        "caCertificate",
+                        "addressing",
+                        "credentialsFile");
 
         @Mixin private TargetOptions target = new TargetOptions();
 
@@ -158,6 +164,10 @@ final class ClusterBackupCommands {
             request.remove("isEncrypted");
             if (String.valueOf(changes.get("location")).startsWith("/")) {
                 BUCKET_FIELDS.forEach(request::remove);
+            }
+            if (changes.containsKey("accessKey") || changes.containsKey("credentialsFile")) {
+                request.remove("accessKey");
+                request.remove("credentialsFile");
             }
             request.putAll(changes);
             if (!request.containsKey("location")) {

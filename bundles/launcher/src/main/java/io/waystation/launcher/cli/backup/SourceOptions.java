@@ -16,6 +16,8 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 
 /** The arguments with which an offline command names a backup. */
 final class SourceOptions extends TargetAccess {
@@ -41,9 +43,34 @@ final class SourceOptions extends TargetAccess {
                             + " largest group there. Default: the system's.")
     private Path scratch = ScratchDirectory.SYSTEM;
 
+    @Option(
+            names = "--proxy",
+            paramLabel = "URL",
+            description = "The HTTP proxy through which the bucket is reached.")
+    private @Nullable String proxy;
+
+    @Option(
+            names = "--proxy-user",
+            paramLabel = "USER",
+            description = "The user name for the proxy.")
+    private @Nullable String proxyUser;
+
+    @Option(
+            names = "--proxy-password-file",
+            paramLabel = "FILE",
+            description = "File whose first line is the password for the proxy.")
+    private @Nullable Path proxyPasswordFile;
+
     /** Reads the files with the secrets. Call it once, because they may be pipes. */
     StoredBackups backups() {
-        return new StoredBackups(location, toMap(), backup, scratch);
+        Map<String, Object> access = toMap();
+        access.put("proxy", proxy);
+        access.put("proxyUser", proxyUser);
+        access.put(
+                "proxyPassword",
+                proxyPasswordFile == null ? null : StoredBackups.readSecret(proxyPasswordFile));
+        access.values().removeIf(Objects::isNull);
+        return new StoredBackups(location, access, backup, scratch);
     }
 
     /** Verifies groups of a backup, and keeps nothing that it downloads. */

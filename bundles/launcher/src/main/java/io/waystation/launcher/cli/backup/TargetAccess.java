@@ -43,6 +43,24 @@ class TargetAccess {
     private @Nullable Path secretKeyFile;
 
     @Option(
+            names = "--session-token-file",
+            paramLabel = "FILE",
+            description = "File whose first line is the session token of temporary keys.")
+    private @Nullable Path sessionTokenFile;
+
+    @Option(
+            names = "--credentials-file",
+            paramLabel = "FILE",
+            description = "JSON file on every node with keys that another program renews.")
+    private @Nullable Path credentialsFile;
+
+    @Option(
+            names = "--addressing",
+            paramLabel = "STYLE",
+            description = "Where requests name the bucket: path, virtual (in the host) or auto.")
+    private @Nullable String addressing;
+
+    @Option(
             names = "--target-ca",
             paramLabel = "FILE",
             description = "PEM file with the CA certificates to trust for the endpoint.")
@@ -64,6 +82,13 @@ class TargetAccess {
         fields.put(
                 "secretKey",
                 secretKeyFile == null ? null : StoredBackups.readSecret(secretKeyFile));
+        fields.put(
+                "sessionToken",
+                sessionTokenFile == null ? null : StoredBackups.readSecret(sessionTokenFile));
+        fields.put(
+                "credentialsFile",
+                credentialsFile == null ? null : credentialsFile.toAbsolutePath().toString());
+        fields.put("addressing", addressing);
         fields.put("caCertificate", caFile == null ? null : certificates(caFile));
         fields.put(
                 "passphrase",

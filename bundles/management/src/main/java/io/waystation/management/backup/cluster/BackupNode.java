@@ -4,11 +4,14 @@ import io.waystation.controller.KeyValues;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Rejection;
 import io.waystation.management.backup.repository.BackupRepository;
+import io.waystation.management.backup.repository.BackupTarget;
 import io.waystation.management.backup.repository.Series;
 import io.waystation.management.connect.BrokerGroup;
+import io.waystation.management.outbound.Outbound;
 import io.waystation.management.rpc.NodeCalls;
 import io.waystation.management.state.KeyValueCache;
 import io.waystation.management.state.LocalBroker;
+import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.transport.NodeTransport;
 
 import java.nio.file.Path;
@@ -16,6 +19,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -39,7 +43,7 @@ public record BackupNode(
         Path data,
         String clusterName,
         Supplier<List<BrokerGroup>> groups,
-        Supplier<byte[]> controllerState,
+        Function<BackupTarget, byte[]> controllerState,
         BooleanSupplier isOnDuty,
         BooleanSupplier isRestoring,
         Predicate<KeyValues> isStaging,
@@ -48,6 +52,10 @@ public record BackupNode(
         InstantSource clock) {
     String id() {
         return transport.self().value();
+    }
+
+    BackupRepository open(BackupTarget target) {
+        return BackupRepository.open(target, Outbound.in(shared.current()));
     }
 
     /** Throws CONFLICT if no backup may be deleted, because a restore may be reading it. */
@@ -67,16 +75,22 @@ public record BackupNode(
                     id(),
                     schedule.target().location());
         }
-        return repository.series(
-                transport
-                        .features()
-                        .clusterId()
-                        .orElseThrow(
-                                () ->
-                                        Reason.FAILED.because(
-                                                "NODE_NOT_JOINED",
-                                                "Node {0} has not joined its cluster yet",
-                                                id()))
-                        .value());
+        Series series =
+                repository.series(
+                        transport
+                                .features()
+                                .clusterId()
+                                .orElseThrow(
+                                        () ->
+                                                Reason.FAILED.because(
+                                                        "NODE_NOT_JOINED",
+                                                        "Node {0} has not joined its cluster yet",
+                                                        id()))
+                                .value());
+        // A directory may be full of leftovers, and nodes of earlier releases delete them at any
+        // time.
+        return schedule.target().inBucket() && transport.features().isEnabled(FeatureLevel.V4)
+                ? series.resuming()
+                : series;
     }
 }

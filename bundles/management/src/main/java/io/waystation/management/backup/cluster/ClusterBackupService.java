@@ -137,6 +137,7 @@ public final class ClusterBackupService implements AutoCloseable {
         node.shared().refresh();
         Optional<Schedule> seen = schedule();
         Schedule next = request.resolve(seen);
+        requireLevel(next.target().requiredLevel(), "An addressing style or temporary credential");
         List<String> untested = probe.verify(next.target());
         writeMarker();
         node.shared()
@@ -184,7 +185,7 @@ public final class ClusterBackupService implements AutoCloseable {
 
     List<StoredSeries> otherSeries() {
         Schedule schedule = requireSchedule();
-        try (BackupRepository repository = BackupRepository.open(schedule.target())) {
+        try (BackupRepository repository = node.open(schedule.target())) {
             String own = node.series(repository, schedule).name();
             return repository.listSeries().stream()
                     .filter(series -> !series.name().equals(own))
@@ -195,7 +196,7 @@ public final class ClusterBackupService implements AutoCloseable {
     void deleteSeries(String name) {
         Schedule schedule = requireSchedule();
         node.requireNoRestore(node.shared().current());
-        try (BackupRepository repository = BackupRepository.open(schedule.target())) {
+        try (BackupRepository repository = node.open(schedule.target())) {
             Series own = node.series(repository, schedule);
             if (own.name().equals(name)) {
                 throw Reason.INVALID.because(

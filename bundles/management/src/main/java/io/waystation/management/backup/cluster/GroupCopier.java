@@ -94,20 +94,24 @@ final class GroupCopier implements AutoCloseable {
     }
 
     private GroupCopy copy(Request request, Schedule schedule, AtomicReference<Status> status) {
-        try (BackupRepository repository = BackupRepository.open(schedule.target())) {
+        KeyValues[] checked = {KeyValues.EMPTY};
+        Runnable checkRunning =
+                () -> {
+                    KeyValues shared = node.shared().current();
+                    if (thread.isShutdown() || shared.revision() != checked[0].revision()) {
+                        requireRunning(shared, request);
+                        checked[0] = shared;
+                    }
+                };
+        try (BackupRepository repository = node.open(schedule.target()).retrying(checkRunning)) {
             GroupUpload upload =
                     new GroupUpload(
                             node.series(repository, schedule),
                             request.run(),
                             Optional.ofNullable(request.base()));
-            KeyValues[] checked = {KeyValues.EMPTY};
             BackupProgress progress =
                     (bytes, total) -> {
-                        KeyValues shared = node.shared().current();
-                        if (thread.isShutdown() || shared.revision() != checked[0].revision()) {
-                            requireRunning(shared, request);
-                            checked[0] = shared;
-                        }
+                        checkRunning.run();
                         status.updateAndGet(
                                 last -> new Status(last.steps() + 1, bytes, total, null));
                     };

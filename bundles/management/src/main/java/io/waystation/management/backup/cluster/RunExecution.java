@@ -76,19 +76,24 @@ final class RunExecution {
     void execute() {
         try {
             groups = node.groups().get();
-            try (BackupRepository repository =
-                    BackupRepository.open(schedule.target(), this::recordActivity)) {
-                Series series = node.series(repository, schedule);
+            try (BackupRepository repository = node.open(schedule.target())) {
+                Series series = node.series(repository.retrying(this::beforeRequest), schedule);
+                Series afterRun = node.series(repository, schedule);
                 // Free the space of interrupted runs first, in case they have filled the target.
                 Optional<String> unused = prune(series);
                 ClusterRun ended = recordBackup(backUp(series));
-                prune(series).ifPresent(problem -> recordPruningProblem(ended, problem));
+                prune(afterRun).ifPresent(problem -> recordPruningProblem(ended, problem));
             }
         } catch (RuntimeException | LinkageError e) {
             if (!isStopping.getAsBoolean()) {
                 recordFailure(describe(e));
             }
         }
+    }
+
+    private void beforeRequest() {
+        requireActive();
+        recordActivity();
     }
 
     private void recordActivity() {
@@ -130,11 +135,11 @@ final class RunExecution {
         do {
             for (BrokerGroup group : groups) {
                 if (!copies.containsKey(group.name()) && !failures.containsKey(group.name())) {
-                    copy(group, base.flatMap(found -> found.group(group.name())));
+                    copy(series, group, base.flatMap(found -> found.group(group.name())));
                 }
             }
             copied = names(groups);
-            controllerState = node.controllerState().get();
+            controllerState = node.controllerState().apply(schedule.target());
             groups = node.groups().get();
         } while (!copied.equals(names(groups)));
         copies.keySet().retainAll(names(groups));
@@ -187,7 +192,7 @@ final class RunExecution {
     }
 
     /** Tries a group's replicas until one gives a confirmed copy, or else an unconfirmed one. */
-    private void copy(BrokerGroup group, Optional<GroupCopy> base) {
+    private void copy(Series series, BrokerGroup group, Optional<GroupCopy> base) {
         List<Text> causes = new ArrayList<>();
         boolean isOutdated = node.isOutdatedMirror().test(group.name());
         GroupCopy best = null;
@@ -210,6 +215,8 @@ final class RunExecution {
                         group.name(),
                         e.getMessage());
                 causes.add(Text.concat(replica, ": ", e.text()));
+                // If the target is down, this ends the run before every replica has waited for it.
+                List<String> unused = series.runs();
             }
         }
         if (best == null) {

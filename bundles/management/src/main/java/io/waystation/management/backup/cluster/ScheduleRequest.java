@@ -14,6 +14,7 @@ import java.util.Optional;
  *
  * @param secretKey null to keep the stored one
  * @param passphrase null to keep the stored one; empty for no encryption
+ * @param sessionToken null to keep the stored one for the same access key
  * @param intervalMinutes the time between backups; 0 to back up only on request
  * @param timeOfDay the time from which the intervals are counted, as {@code HH:mm}; may be empty
  * @param timeZone the zone of that time, such as {@code Asia/Shanghai}
@@ -28,6 +29,9 @@ public record ScheduleRequest(
         @Nullable String secretKey,
         @Default("") String caCertificate,
         @Nullable String passphrase,
+        @Default("") String addressing,
+        @Nullable String sessionToken,
+        @Default("") String credentialsFile,
         @Default("1440") int intervalMinutes,
         @Default("") String timeOfDay,
         @Default("") String timeZone,
@@ -38,11 +42,11 @@ public record ScheduleRequest(
     /** Validates the request, and fills in the secrets that it omits. */
     Schedule resolve(Optional<Schedule> stored) {
         String storedPassphrase = stored.map(old -> old.target().passphrase()).orElse("");
-        String storedKey =
+        Optional<BackupTarget> sameKey =
                 stored.map(Schedule::target)
-                        .filter(old -> old.accessKey().equals(accessKey.strip()))
-                        .map(BackupTarget::secretKey)
-                        .orElse("");
+                        .filter(old -> old.accessKey().equals(accessKey.strip()));
+        String storedKey = sameKey.map(BackupTarget::secretKey).orElse("");
+        String storedToken = sameKey.map(BackupTarget::sessionToken).orElse("");
         BackupTarget target =
                 new BackupTarget(
                         location,
@@ -51,7 +55,10 @@ public record ScheduleRequest(
                         accessKey,
                         Objects.requireNonNullElse(secretKey, storedKey),
                         caCertificate,
-                        Objects.requireNonNullElse(passphrase, storedPassphrase));
+                        Objects.requireNonNullElse(passphrase, storedPassphrase),
+                        addressing,
+                        Objects.requireNonNullElse(sessionToken, storedToken),
+                        credentialsFile);
         if (passphrase != null
                 && !passphrase.isEmpty()
                 && target.passphrase().length() < PASSPHRASE_CHARS_MIN) {

@@ -48,7 +48,7 @@ final class TargetProbe {
                         .filter(id -> !id.equals(node.id()))
                         .sorted()
                         .collect(Collectors.partitioningBy(node.calls()::isReachable));
-        try (BackupRepository repository = BackupRepository.open(target)) {
+        try (BackupRepository repository = node.open(target)) {
             repository.test(
                     object ->
                             probeAll(
@@ -82,7 +82,9 @@ final class TargetProbe {
 
     private Response probe(Request request) {
         checkDirectory(request.target());
-        try (BackupRepository repository = BackupRepository.open(request.target())) {
+        // The proxy may have been changed a moment ago.
+        node.shared().refreshIfPossible();
+        try (BackupRepository repository = node.open(request.target())) {
             if (!repository.has(request.object())) {
                 throw Reason.INVALID
                         .because(

@@ -1,6 +1,7 @@
 package io.waystation.management.backup.repository;
 
 import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.outbound.Outbound;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
@@ -30,10 +31,10 @@ public final class BackupCatalog implements AutoCloseable {
     private final BackupArchive archive;
     private final BackupRepository repository;
 
-    public BackupCatalog(BackupTarget target, BackupArchive archive) {
+    public BackupCatalog(BackupTarget target, Outbound outbound, BackupArchive archive) {
         this.target = target;
         this.archive = archive;
-        repository = BackupRepository.open(target);
+        repository = BackupRepository.open(target, outbound);
     }
 
     /** Returns whether a cluster has used this location for its backups. */
@@ -205,7 +206,17 @@ public final class BackupCatalog implements AutoCloseable {
         if (AvailableBackup.isNodeBackup(id)) {
             return isGroup(Path.of(id)) ? Path.of(id) : Path.of(id).resolve(group);
         }
-        repository.download(repository.find(id), group, scratch, progress);
+        // Repeating the last report lets the caller cancel a download that waits for the target.
+        Runnable[] report = {() -> progress.copied(0, 0)};
+        BackupRepository retrying = repository.retrying(() -> report[0].run());
+        retrying.download(
+                retrying.find(id),
+                group,
+                scratch,
+                (done, total) -> {
+                    report[0] = () -> progress.copied(done, total);
+                    report[0].run();
+                });
         return scratch;
     }
 

@@ -3,6 +3,7 @@ package io.waystation.management.backup.repository;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Rejection;
+import io.waystation.management.outbound.Outbound;
 import io.waystation.spi.store.BackupProgress;
 import io.waystation.spi.text.Text;
 
@@ -48,20 +49,22 @@ public final class BackupRepository implements AutoCloseable {
     }
 
     /** Opens a target without contacting it. */
-    public static BackupRepository open(BackupTarget target) {
+    public static BackupRepository open(BackupTarget target, Outbound outbound) {
         return new BackupRepository(
                 target,
                 target.inBucket()
-                        ? BucketStore.open(target)
+                        ? BucketStore.open(target, outbound)
                         : new DirectoryStore(Path.of(target.location()).normalize()));
     }
 
     /**
-     * Opens a target, and calls a listener before each request, which shows that the last one has
-     * ended.
+     * Returns a view whose requests outlast an outage of five minutes. Closing either closes both.
+     *
+     * @param onActivity runs before each request and while one waits for a retry; it may throw to
+     *     cancel it
      */
-    public static BackupRepository open(BackupTarget target, Runnable onRequest) {
-        return new BackupRepository(target, new ObservedStore(open(target).store, onRequest));
+    public BackupRepository retrying(Runnable onActivity) {
+        return new BackupRepository(target, new RetryingStore(store, onActivity));
     }
 
     /** Returns the series that a cluster writes with this target's passphrase. */

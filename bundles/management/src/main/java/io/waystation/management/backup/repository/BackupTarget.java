@@ -1,8 +1,11 @@
 package io.waystation.management.backup.repository;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+
 import io.waystation.management.Default;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
+import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.settings.SettingText;
 import io.waystation.spi.text.Text;
 
@@ -20,10 +23,14 @@ import java.util.regex.Pattern;
  * null becomes empty. Immutable.
  *
  * @param location an absolute directory that all nodes share, or {@code s3://BUCKET/PREFIX}
- * @param endpoint the URL of the bucket's server. If its host starts with the bucket's name,
- *     requests name the bucket in the host instead of the path
- * @param caCertificate the PEM certificates to trust for the endpoint; empty for the JVM's own
+ * @param endpoint the URL of the bucket's server
+ * @param caCertificate the PEM certificates to trust for the endpoint; empty for the defaults
  * @param passphrase the passphrase that encrypts the backups; empty for no encryption
+ * @param addressing where requests name the bucket: {@code path}, {@code virtual} for the host, or
+ *     {@code auto} or empty to detect it
+ * @param sessionToken the token of temporary keys; empty for permanent ones
+ * @param credentialsFile the absolute path of a JSON file on every node that replaces the keys and
+ *     the token; may be empty
  */
 public record BackupTarget(
         String location,
@@ -32,9 +39,13 @@ public record BackupTarget(
         @Default("") String accessKey,
         @Default("") String secretKey,
         @Default("") String caCertificate,
-        @Default("") String passphrase) {
+        @Default("") String passphrase,
+        @Default("") @JsonInclude(JsonInclude.Include.NON_EMPTY) String addressing,
+        @Default("") @JsonInclude(JsonInclude.Include.NON_EMPTY) String sessionToken,
+        @Default("") @JsonInclude(JsonInclude.Include.NON_EMPTY) String credentialsFile) {
     private static final int TEXT_CHARS_MAX = 500;
     private static final int CERTIFICATE_CHARS_MAX = 8_000;
+    private static final int TOKEN_CHARS_MAX = 8_000;
     private static final Pattern BUCKET =
             Pattern.compile("s3://([a-z0-9][a-z0-9.-]{1,61}[a-z0-9])((?:/[\\w-][\\w.-]*)*)/?");
 
@@ -50,6 +61,9 @@ public record BackupTarget(
         accessKey = text("accessKey", accessKey, TEXT_CHARS_MAX);
         secretKey = text("secretKey", secretKey, TEXT_CHARS_MAX);
         caCertificate = text("caCertificate", caCertificate, CERTIFICATE_CHARS_MAX);
+        addressing = text("addressing", addressing, TEXT_CHARS_MAX).replaceFirst("^auto$", "");
+        sessionToken = text("sessionToken", sessionToken, TOKEN_CHARS_MAX);
+        credentialsFile = text("credentialsFile", credentialsFile, TEXT_CHARS_MAX);
         // Keyboards and editors encode the same accent or space differently.
         passphrase =
                 text(
@@ -64,7 +78,8 @@ public record BackupTarget(
                             "TARGET_CONTROL_CHARACTERS",
                             "The directory must not contain control characters"));
             require(
-                    (endpoint + region + accessKey + secretKey + caCertificate).isEmpty(),
+                    (endpoint + region + accessKey + secretKey + caCertificate).isEmpty()
+                            && (addressing + sessionToken + credentialsFile).isEmpty(),
                     Text.of(
                             "TARGET_DIRECTORY_OPTIONS",
                             "A directory takes no endpoint, region, keys or CA certificate; remove"
@@ -90,10 +105,8 @@ public record BackupTarget(
                                     "TARGET_REGION",
                                     "A bucket needs a region; use us-east-1 if the server has none")
                             .at("region"));
-            require(
-                    accessKey.matches("\\p{Graph}+") && !secretKey.isEmpty(),
-                    Text.of("TARGET_KEYS", "A bucket needs an access key and a secret key")
-                            .at("secretKey"));
+            checkCredentials(accessKey, secretKey, sessionToken, credentialsFile);
+            checkAddressing(addressing, BUCKET.matcher(location).replaceFirst("$1"), endpoint);
             require(
                     caCertificate.isEmpty() || endpoint.startsWith("https:"),
                     Text.of("TARGET_CA_NEEDS_HTTPS", "A CA certificate needs an https endpoint")
@@ -101,15 +114,63 @@ public record BackupTarget(
         }
     }
 
+    private static void checkCredentials(
+            String accessKey, String secretKey, String token, String file) {
+        if (!file.isEmpty()) {
+            require(
+                    file.matches("/\\P{Cc}+") && (accessKey + secretKey + token).isEmpty(),
+                    Text.of(
+                                    "TARGET_CREDENTIALS_FILE",
+                                    "Give either the absolute path of a credentials file or the"
+                                            + " keys")
+                            .at("credentialsFile"));
+            return;
+        }
+        require(
+                accessKey.matches("\\p{Graph}+") && !secretKey.isEmpty(),
+                Text.of("TARGET_KEYS", "A bucket needs an access key and a secret key")
+                        .at("secretKey"));
+        require(
+                token.matches("\\p{Graph}*"),
+                Text.of(
+                                "TARGET_SESSION_TOKEN",
+                                "A session token is one line of ASCII without spaces")
+                        .at("sessionToken"));
+    }
+
+    private static void checkAddressing(String style, String bucket, String endpoint) {
+        require(
+                style.isEmpty()
+                        || style.equals(BucketAddress.PATH)
+                        || (style.equals(BucketAddress.VIRTUAL)
+                                && BucketAddress.canBeVirtual(bucket, endpoint)),
+                Text.of(
+                                "TARGET_ADDRESSING",
+                                "The addressing style must be auto, path or virtual. Virtual needs"
+                                        + " a host name as the endpoint, and a bucket name without"
+                                        + " dots")
+                        .at("addressing"));
+    }
+
     /** Returns an unencrypted target in a directory. */
     public static BackupTarget directory(Path directory) {
-        return new BackupTarget(directory.toAbsolutePath().toString(), "", "", "", "", "", "");
+        return new BackupTarget(
+                directory.toAbsolutePath().toString(), "", "", "", "", "", "", "", "", "");
     }
 
     /** Returns this target with another passphrase, which may be empty. */
     public BackupTarget withPassphrase(String other) {
         return new BackupTarget(
-                location, endpoint, region, accessKey, secretKey, caCertificate, other);
+                location,
+                endpoint,
+                region,
+                accessKey,
+                secretKey,
+                caCertificate,
+                other,
+                addressing,
+                sessionToken,
+                credentialsFile);
     }
 
     /** Returns whether the location is a bucket rather than a directory. */
@@ -121,15 +182,11 @@ public record BackupTarget(
         return BUCKET.matcher(location).replaceFirst("$1");
     }
 
-    /**
-     * Returns whether requests name the bucket in the host. The client does not do so for a name
-     * with a dot, and would then contact the parent domain instead of the endpoint.
-     */
-    boolean hasBucketInHost() {
-        String host = Objects.requireNonNull(URI.create(endpoint).getHost());
-        return host.startsWith(bucket() + ".")
-                && !bucket().contains(".")
-                && !host.matches("[0-9.]+");
+    /** Returns the feature level from which all nodes understand this target. */
+    public FeatureLevel requiredLevel() {
+        return (addressing + sessionToken + credentialsFile).isEmpty()
+                ? FeatureLevel.V3
+                : FeatureLevel.V4;
     }
 
     /** Returns the prefix of all keys in the bucket, which is empty or ends with a slash. */

@@ -22,6 +22,11 @@ public record Blob(String name, int bytes, String sha256) {
         }
     }
 
+    /** Returns the run that wrote the blob with the given name. */
+    static String writer(String name) {
+        return name.split("/", 2)[0];
+    }
+
     static String sha256(byte[] content) {
         return HexFormat.of().formatHex(digest().digest(content));
     }

@@ -28,6 +28,7 @@ public final class GroupUpload implements BackupSink {
     private final String run;
     private final Map<String, Blob> baseByHash = new HashMap<>();
     private final List<GroupIndex.Entry> files = new ArrayList<>();
+    private final Optional<Resumption> resumption;
     private long bytesAdded;
 
     /**
@@ -39,6 +40,7 @@ public final class GroupUpload implements BackupSink {
     public GroupUpload(Series series, String run, Optional<GroupCopy> base) {
         this.series = series;
         this.run = run;
+        resumption = series.resumes() ? Optional.of(new Resumption(series, run)) : Optional.empty();
         base.flatMap(series::index).stream()
                 .flatMap(GroupIndex::blobs)
                 .forEach(blob -> baseByHash.put(blob.sha256(), blob));
@@ -62,12 +64,21 @@ public final class GroupUpload implements BackupSink {
     }
 
     private Blob store(byte[] content) {
-        Blob shared = baseByHash.get(Blob.sha256(content));
-        if (shared != null && series.read(shared).isPresent()) {
-            return shared;
+        String sha256 = Blob.sha256(content);
+        Optional<Blob> shared =
+                Optional.ofNullable(baseByHash.get(sha256))
+                        .filter(blob -> series.read(blob).isPresent())
+                        .or(
+                                () ->
+                                        resumption.flatMap(
+                                                uploaded -> uploaded.find(content.length, sha256)));
+        if (shared.isPresent()) {
+            return shared.get();
         }
         bytesAdded += content.length;
-        return series.add(run, content);
+        return resumption.isPresent()
+                ? resumption.get().add(content, sha256)
+                : series.add(run, content);
     }
 
     /** Stores the index of the files that were added, and returns the finished copy. */

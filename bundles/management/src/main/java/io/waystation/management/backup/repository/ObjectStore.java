@@ -25,6 +25,11 @@ interface ObjectStore extends AutoCloseable {
     /** Deletes an object if it exists. */
     void delete(String key);
 
+    /** Returns whether a request that failed may succeed later without an operator's help. */
+    default boolean isTransient(ManagementException failure) {
+        return false;
+    }
+
     @Override
     void close();
 }

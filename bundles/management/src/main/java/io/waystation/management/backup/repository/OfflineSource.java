@@ -1,6 +1,8 @@
 package io.waystation.management.backup.repository;
 
 import io.waystation.management.ManagementException;
+import io.waystation.management.outbound.Outbound;
+import io.waystation.management.outbound.OutboundRequest;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.store.BackupArchive;
@@ -32,13 +34,14 @@ public final class OfflineSource implements BackupSource {
     /**
      * Opens a target without contacting it. {@link BackupChoice#of} describes the choice.
      *
-     * @param target the components of a {@link BackupTarget}, by name
+     * @param target the components of a {@link BackupTarget} by name, and {@code proxy}, {@code
+     *     proxyUser} and {@code proxyPassword}
      */
     public OfflineSource(
             Map<String, String> target, String backup, long untilMs, BackupArchive archive) {
         this.backup = backup;
         this.untilMs = untilMs;
-        catalog = translating(() -> new BackupCatalog(parse(target), archive));
+        catalog = translating(() -> new BackupCatalog(parse(target), proxy(target), archive));
     }
 
     private static BackupTarget parse(Map<String, String> target) {
@@ -49,7 +52,20 @@ public final class OfflineSource implements BackupSource {
                 target.getOrDefault("accessKey", ""),
                 target.getOrDefault("secretKey", ""),
                 target.getOrDefault("caCertificate", ""),
-                target.getOrDefault("passphrase", ""));
+                target.getOrDefault("passphrase", ""),
+                target.getOrDefault("addressing", ""),
+                target.getOrDefault("sessionToken", ""),
+                target.getOrDefault("credentialsFile", ""));
+    }
+
+    private static Outbound proxy(Map<String, String> target) {
+        return new OutboundRequest(
+                        target.getOrDefault("proxy", ""),
+                        target.getOrDefault("proxyUser", ""),
+                        target.getOrDefault("proxyPassword", ""),
+                        "",
+                        "")
+                .resolve(Outbound.NONE);
     }
 
     @Override

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -13,7 +14,8 @@ import java.util.stream.Collectors;
  *
  * <p>The plan is safe to execute at any later time, provided that no later run had started when the
  * planning ended. The caller must confirm that. A later run then shares only blobs of the newest
- * backup, which the plan keeps, and writes only objects that the plan does not list.
+ * backup and of the {@linkplain Resumption runs that it resumes}, which the plan keeps, and writes
+ * only objects that the plan does not list.
  */
 public final class Pruning {
     private final Series series;
@@ -67,10 +69,13 @@ public final class Pruning {
                 good += hasWarning ? 0 : 1;
             }
         }
+        Predicate<String> isResumable =
+                series.resumes() ? Resumption.usableRuns(series, run) : _ -> false;
         for (String blob : blobs) {
-            String writer = blob.split("/", 2)[0];
+            String writer = Blob.writer(blob);
             if (writer.compareTo(run) < 0
                     && !needed.contains(blob)
+                    && !isResumable.test(writer)
                     && !damagedRuns.contains(writer)) {
                 paths.add("data/" + blob);
             }

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -42,12 +43,41 @@ public final class Series {
     private final String clusterId;
     private final @Nullable SeriesKey key;
     private final String name;
+    private final boolean resumes;
 
     Series(ObjectStore store, String clusterId, String passphrase) {
+        this(
+                store,
+                clusterId,
+                passphrase.isEmpty() ? null : SeriesKey.derive(clusterId, passphrase),
+                false);
+    }
+
+    private Series(ObjectStore store, String clusterId, @Nullable SeriesKey key, boolean resumes) {
         this.store = store;
         this.clusterId = clusterId;
-        key = passphrase.isEmpty() ? null : SeriesKey.derive(clusterId, passphrase);
+        this.key = key;
+        this.resumes = resumes;
         name = key == null ? clusterId : clusterId + "." + key.id();
+    }
+
+    /**
+     * Returns a view in which the uploads of failed runs are kept for later runs, and used by them.
+     */
+    public Series resuming() {
+        return new Series(store, clusterId, key, true);
+    }
+
+    boolean resumes() {
+        return resumes;
+    }
+
+    /** Returns a blob name that reveals nothing about the content without the passphrase. */
+    String nameByContent(String run, String sha256) {
+        byte[] input = (run + sha256).getBytes(StandardCharsets.UTF_8);
+        ByteBuffer hash =
+                ByteBuffer.wrap(key == null ? Blob.digest().digest(input) : key.mac(input));
+        return run + "/" + new UUID(hash.getLong(), hash.getLong());
     }
 
     /** Returns the series' directory in the target. */
@@ -180,7 +210,12 @@ public final class Series {
 
     /** Stores a new blob, and verifies it by reading it back. */
     Blob add(String run, byte[] content) {
-        Blob blob = new Blob(run + "/" + UUID.randomUUID(), content.length, Blob.sha256(content));
+        return add(
+                new Blob(run + "/" + UUID.randomUUID(), content.length, Blob.sha256(content)),
+                content);
+    }
+
+    Blob add(Blob blob, byte[] content) {
         put("data/" + blob.name(), content);
         return blob;
     }

@@ -1,6 +1,7 @@
 package io.waystation.management.backup.repository;
 
 import com.google.crypto.tink.subtle.AesGcmHkdfStreaming;
+import com.google.crypto.tink.subtle.Hkdf;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -14,8 +15,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
+import javax.crypto.Mac;
 import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
+import javax.crypto.spec.SecretKeySpec;
 
 /**
  * The key of an encrypted series. It is derived from the passphrase with PBKDF2, salted with the
@@ -23,6 +26,7 @@ import javax.crypto.spec.PBEKeySpec;
  * object and authenticates its name. Thread-safe.
  */
 final class SeriesKey {
+    private static final String HMAC = "HmacSHA256";
     private static final int ITERATIONS = 600_000;
     private static final int KEY_BYTES = 32;
     private static final int SEGMENT_BYTES = 64 << 10;
@@ -33,6 +37,7 @@ final class SeriesKey {
     private static final Map<String, SeriesKey> CACHE = new ConcurrentHashMap<>();
 
     private final String id;
+    private final SecretKeySpec namingKey;
     private final AesGcmHkdfStreaming cipher;
 
     private SeriesKey(String clusterId, String passphrase) {
@@ -46,6 +51,10 @@ final class SeriesKey {
                                             password, salt, ITERATIONS, KEY_BYTES * Byte.SIZE))
                             .getEncoded();
             id = Blob.sha256(key).substring(0, ID_CHARS);
+            namingKey =
+                    new SecretKeySpec(
+                            Hkdf.computeHkdf(HMAC, key, salt, utf8("object names"), KEY_BYTES),
+                            HMAC);
             cipher = new AesGcmHkdfStreaming(key, "HmacSha256", KEY_BYTES, SEGMENT_BYTES, 0);
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("This JVM cannot encrypt backups", e);
@@ -63,6 +72,17 @@ final class SeriesKey {
     /** Returns a hash of the key, by which a wrong passphrase is distinguished from damage. */
     String id() {
         return id;
+    }
+
+    /** Returns a keyed hash, for the name of an object. */
+    byte[] mac(byte[] input) {
+        try {
+            Mac mac = Mac.getInstance(HMAC);
+            mac.init(namingKey);
+            return mac.doFinal(input);
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("HMAC is part of every Java runtime", e);
+        }
     }
 
     byte[] encrypt(String name, byte[] content) {

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.management.ManagementException;
+import io.waystation.management.outbound.Outbound;
+import io.waystation.management.state.LenientJson;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.store.BackupOrigin;
@@ -43,7 +45,7 @@ final class BackupRepositoryTest {
     void aLocationMayBeQuoted() {
         assertEquals(
                 BackupTarget.directory(Path.of("/mnt/backups")),
-                new BackupTarget(" \"/mnt/backups\" ", "", "", "", "", "", ""));
+                new BackupTarget(" \"/mnt/backups\" ", "", "", "", "", "", "", "", "", ""));
     }
 
     @Test
@@ -179,9 +181,56 @@ final class BackupRepositoryTest {
 
     @Test
     void theBucketLeavesTheEndpointsHostOnlyIfTheClientPutsItBack() {
-        assertTrue(bucket("s3://backups", "https://backups.s3.example.com").hasBucketInHost());
-        assertFalse(bucket("s3://my.backups", "https://my.backups.example.com").hasBucketInHost());
-        assertFalse(bucket("s3://127", "http://127.0.0.1").hasBucketInHost());
+        assertEquals(
+                new BucketAddress("https://s3.example.com", true),
+                BucketAddress.of(bucket("s3://backups", "https://backups.s3.example.com"))
+                        .getFirst());
+        for (BackupTarget target :
+                List.of(
+                        bucket("s3://my.backups", "https://my.backups.example.com"),
+                        bucket("s3://127", "http://127.0.0.1"))) {
+            assertEquals(
+                    List.of(new BucketAddress(target.endpoint(), false)), BucketAddress.of(target));
+        }
+    }
+
+    @Test
+    void aTargetHasTheFieldsOfFeatureLevel4OnlyIfTheyAreSet() throws IOException {
+        String common =
+                """
+                {"location":"s3://bucket","endpoint":"https://s3.test","region":"r",\
+                "accessKey":"%s","secretKey":"%<s","caCertificate":"","passphrase":""%s}\
+                """;
+        for (String stored :
+                List.of(
+                        common.formatted("k", ""),
+                        common.formatted("k", ",\"addressing\":\"path\",\"sessionToken\":\"t\""),
+                        common.formatted("", ",\"credentialsFile\":\"/f\""))) {
+            assertArrayEquals(
+                    bytes(stored),
+                    Series.json(LenientJson.JSON.readValue(stored, BackupTarget.class)));
+        }
+    }
+
+    @Test
+    void aLatePlanSparesWhatALaterRunHasResumedAndDamageIsNotResumed() throws IOException {
+        Series series = series(CLUSTER, "").resuming();
+        Blob expired = series.add("20291230T000000Z", bytes("too old"));
+        GroupCopy unused = upload(series, 1, true, bytes("uploaded"), bytes("damaged"));
+        Files.writeString(
+                root.resolve(
+                        CLUSTER
+                                + "/data/"
+                                + series.nameByContent(run(1), Blob.sha256(bytes("damaged")))),
+                "demaged");
+        Pruning late = Pruning.plan(series, run(2), 1);
+        ClusterBackup resumed = backUp(series, 3, true, bytes("uploaded"), bytes("damaged"));
+
+        late.execute();
+
+        assertEquals("damaged".length(), resumed.groups().getFirst().bytesAdded());
+        assertEquals("uploaded", Files.readString(download("", resumed).resolve("d/0")));
+        assertEquals(Optional.empty(), series.read(expired));
     }
 
     private static ClusterBackup complete(
@@ -313,7 +362,7 @@ final class BackupRepositoryTest {
     }
 
     private static BackupTarget bucket(String location, String endpoint) {
-        return new BackupTarget(location, endpoint, "r", "key", "hidden", "", "hidden");
+        return new BackupTarget(location, endpoint, "r", "key", "hidden", "", "hidden", "", "", "");
     }
 
     private static void assertFails(String expected, Runnable work) {
@@ -322,7 +371,8 @@ final class BackupRepositoryTest {
     }
 
     private BackupRepository open(String passphrase) {
-        return BackupRepository.open(BackupTarget.directory(root).withPassphrase(passphrase));
+        return BackupRepository.open(
+                BackupTarget.directory(root).withPassphrase(passphrase), Outbound.NONE);
     }
 
     private Series series(String cluster, String passphrase) {

@@ -42,9 +42,10 @@ final class DataProtectionSettings {
                             "backup.passphraseFile",
                             new FilePath(),
                             "",
-                            "File whose first line encrypts the users and settings in backups,"
-                                + " relative to the node's home. If empty, only file permissions"
-                                + " protect them. Messages are never encrypted."),
+                            "File whose first line encrypts the users and settings in node backups,"
+                                + " relative to the node's home. If empty, the passphrase of the"
+                                + " cluster's backups does, if there is one. Messages are never"
+                                + " encrypted."),
                     Setting.node(
                             "scrub.intervalHours",
                             new Whole(0, 8_760),
