@@ -78,6 +78,7 @@ final class RunExecution {
             groups = node.groups().get();
             try (BackupRepository repository = node.open(schedule.target())) {
                 Series series = node.series(repository.retrying(this::beforeRequest), schedule);
+                // A run that has ended cannot be cancelled, so it must not wait for the target.
                 Series afterRun = node.series(repository, schedule);
                 // Free the space of interrupted runs first, in case they have filled the target.
                 Optional<String> unused = prune(series);
