@@ -1,5 +1,6 @@
 package io.waystation.launcher.cli.backup;
 
+import io.waystation.launcher.home.Logging;
 import io.waystation.launcher.node.Restore;
 import io.waystation.launcher.node.ScratchDirectory;
 import io.waystation.launcher.node.StoredBackups;
@@ -63,6 +64,8 @@ final class SourceOptions extends TargetAccess {
 
     /** Reads the files with the secrets. Call it once, because they may be pipes. */
     StoredBackups backups() {
+        // The S3 client and the restore would otherwise log into the command's output.
+        Logging.mute();
         Map<String, Object> access = toMap();
         access.put("proxy", proxy);
         access.put("proxyUser", proxyUser);
