@@ -120,6 +120,7 @@
     <awaitility.version>4.3.0</awaitility.version>
     <awssdk.version>2.59.7</awssdk.version>
     <tink.version>1.24.0</tink.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <javax.jms.version>2.0.1</javax.jms.version>
     <javax.resource.version>1.7.1</javax.resource.version>
     <jakarta.jms.version>3.1.0</jakarta.jms.version>

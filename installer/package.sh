@@ -114,12 +114,12 @@ store_jar() {
 
 store_large_jars() {
   local jar
-  for jar in "$tree"/bundles/*/{hazelcast,waystation}-*.jar "$tree"/lib/waystation-*.jar; do
+  for jar in "$tree"/bundles/*/{h2,hazelcast,waystation}-*.jar "$tree"/lib/{jnr-constants,waystation}-*.jar; do
     store_jar "$jar"
   done
 }
 
-# The command line and the container use some of the same jars. Each package stores a linked file once.
+# The command line, the container and the SDK use some of the same jars. Each package stores a linked file once.
 link_duplicates() {
   local jar copy
   for jar in "$tree"/lib/*.jar; do
@@ -127,6 +127,7 @@ link_duplicates() {
       ! cmp -s "$jar" "$copy" || ln -f "$jar" "$copy"
     done
   done
+  ln -f "$tree"/lib/waystation-spi-*.jar "$tree/sdk/waystation-spi.jar"
 }
 
 link_runtime() {

@@ -102,7 +102,7 @@
             </goals>
             <configuration>
               <includeScope>runtime</includeScope>
-              <excludeGroupIds>io.waystation,org.slf4j</excludeGroupIds>
+              <excludeGroupIds>io.waystation,org.bouncycastle,org.slf4j</excludeGroupIds>
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
             </configuration>
           </execution>

@@ -19,9 +19,6 @@ import java.util.List;
 /**
  * Creates the console's self-signed certificate on first use. The key store, its password file and
  * a PEM copy of the certificate for clients are stored in an owner-only directory.
- *
- * <p>The certificate is generated with {@code keytool}, which is part of every Java runtime (see
- * docs/decisions/0008).
  */
 public final class SelfSignedCertificate {
 

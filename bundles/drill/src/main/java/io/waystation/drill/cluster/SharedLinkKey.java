@@ -1,14 +1,14 @@
 package io.waystation.drill.cluster;
 
 import io.waystation.spi.file.DurableFiles;
+import io.waystation.spi.tls.CertificateIssuer;
+import io.waystation.spi.tls.TlsIdentity;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
-import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 
@@ -18,6 +18,8 @@ import java.util.List;
  */
 public record SharedLinkKey(Path keyStore, Path passwordFile) {
     private static final int PASSWORD_BYTES = 24;
+    private static final int VALID_DAYS = 3_650;
+    private static final String NAME = "dr-link";
 
     static SharedLinkKey in(Path directory) {
         return new SharedLinkKey(
@@ -25,41 +27,27 @@ public record SharedLinkKey(Path keyStore, Path passwordFile) {
     }
 
     /**
-     * Creates the key with the JDK's {@code keytool}, replacing an earlier one.
+     * Creates the key, replacing an earlier one.
      *
      * @throws ClusterException if that fails
      */
     public static SharedLinkKey create(Path directory) {
         SharedLinkKey key = in(directory);
-        byte[] password = new byte[PASSWORD_BYTES];
-        new SecureRandom().nextBytes(password);
+        byte[] random = new byte[PASSWORD_BYTES];
+        new SecureRandom().nextBytes(random);
+        String password = HexFormat.of().formatHex(random);
+        TlsIdentity identity =
+                new CertificateIssuer(directory).selfSigned(NAME, List.of(), VALID_DAYS);
         try {
-            Files.deleteIfExists(key.keyStore);
             DurableFiles.replace(
                     key.passwordFile,
-                    HexFormat.of().formatHex(password) + "\n",
+                    password + "\n",
                     PosixFilePermissions.asFileAttribute(
                             PosixFilePermissions.fromString("rw-------")));
-            Process keytool = new ProcessBuilder(key.command()).redirectErrorStream(true).start();
-            keytool.getOutputStream().close();
-            String output =
-                    new String(keytool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            if (keytool.onExit().join().exitValue() != 0) {
-                throw new IOException(output.strip());
-            }
+            Files.write(key.keyStore, identity.pkcs12(NAME, password));
             return key;
         } catch (IOException e) {
             throw new ClusterException("Cannot create " + key.keyStore + ": " + e.getMessage(), e);
         }
-    }
-
-    private List<String> command() {
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
-        command.addAll(List.of("-genkeypair", "-alias", "dr-link", "-dname", "CN=dr-link"));
-        command.addAll(List.of("-keyalg", "EC", "-validity", "3650"));
-        command.addAll(List.of("-keystore", keyStore.toString()));
-        command.addAll(List.of("-storepass:file", passwordFile.toString()));
-        return command;
     }
 }

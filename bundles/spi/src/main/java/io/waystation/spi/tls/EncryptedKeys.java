@@ -4,13 +4,26 @@ import io.waystation.spi.Check;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.text.Text;
 
+import org.bouncycastle.asn1.ASN1Integer;
+import org.bouncycastle.asn1.ASN1ObjectIdentifier;
+import org.bouncycastle.asn1.ASN1OctetString;
+import org.bouncycastle.asn1.ASN1Sequence;
+import org.bouncycastle.asn1.nist.NISTObjectIdentifiers;
+import org.bouncycastle.asn1.pkcs.EncryptedPrivateKeyInfo;
+import org.bouncycastle.asn1.pkcs.EncryptionScheme;
+import org.bouncycastle.asn1.pkcs.KeyDerivationFunc;
+import org.bouncycastle.asn1.pkcs.PBES2Parameters;
+import org.bouncycastle.asn1.pkcs.PBKDF2Params;
+import org.bouncycastle.asn1.pkcs.PKCS12PBEParams;
+import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
+import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
+
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
@@ -20,15 +33,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import javax.crypto.Cipher;
-import javax.crypto.EncryptedPrivateKeyInfo;
 import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.IvParameterSpec;
 import javax.crypto.spec.PBEKeySpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Decrypts the private keys that OpenSSL writes. The JDK has all the ciphers, but it parses neither
- * PBES2 (RFC 8018) with Triple DES, the default of {@code openssl req}, nor the legacy PEM headers.
+ * Decrypts the private keys that OpenSSL writes. Bouncy Castle parses them, and the JDK supplies
+ * the ciphers: Bouncy Castle's own decryptors need its whole security provider.
  */
 final class EncryptedKeys {
     /** Limits the time that a key can take to decrypt. OpenSSL's default is 2,048. */
@@ -38,29 +50,31 @@ final class EncryptedKeys {
     private static final Pattern LEGACY =
             Pattern.compile("(?s).*?DEK-Info:\\h*([\\w-]+),\\h*(\\p{XDigit}+)(.*)");
 
-    // The object identifiers, as the hexadecimal content of their encoding.
-    private static final String PBES2 = "2a864886f70d01050d";
-    private static final String PBKDF2 = "2a864886f70d01050c";
-    private static final Map<String, String> HASHES =
+    private static final Map<ASN1ObjectIdentifier, String> HASHES =
             Map.of(
-                    "2a864886f70d0207", "SHA1",
-                    "2a864886f70d0208", "SHA224",
-                    "2a864886f70d0209", "SHA256",
-                    "2a864886f70d020a", "SHA384",
-                    "2a864886f70d020b", "SHA512");
+                    PKCSObjectIdentifiers.id_hmacWithSHA1,
+                    "SHA1",
+                    PKCSObjectIdentifiers.id_hmacWithSHA224,
+                    "SHA224",
+                    PKCSObjectIdentifiers.id_hmacWithSHA256,
+                    "SHA256",
+                    PKCSObjectIdentifiers.id_hmacWithSHA384,
+                    "SHA384",
+                    PKCSObjectIdentifiers.id_hmacWithSHA512,
+                    "SHA512");
 
     private enum Scheme {
-        DES_EDE3_CBC("2a864886f70d0307", "DESede", 24),
-        AES_128_CBC("608648016503040102", "AES", 16),
-        AES_192_CBC("608648016503040116", "AES", 24),
-        AES_256_CBC("60864801650304012a", "AES", 32);
+        DES_EDE3_CBC(PKCSObjectIdentifiers.des_EDE3_CBC, "DESede", 24),
+        AES_128_CBC(NISTObjectIdentifiers.id_aes128_CBC, "AES", 16),
+        AES_192_CBC(NISTObjectIdentifiers.id_aes192_CBC, "AES", 24),
+        AES_256_CBC(NISTObjectIdentifiers.id_aes256_CBC, "AES", 32);
 
         private final String id;
         private final String algorithm;
         private final int keyBytes;
 
-        Scheme(String id, String algorithm, int keyBytes) {
-            this.id = id;
+        Scheme(ASN1ObjectIdentifier id, String algorithm, int keyBytes) {
+            this.id = id.getId();
             this.algorithm = algorithm;
             this.keyBytes = keyBytes;
         }
@@ -123,7 +137,10 @@ final class EncryptedKeys {
                             ? legacy(block.label(), legacy, passphrase)
                             : pkcs8(block.bytes(), passphrase);
             return Optional.of(der).filter(EncryptedKeys::isKey);
-        } catch (IllegalArgumentException e) {
+        } catch (WaystationException e) {
+            throw e;
+        } catch (RuntimeException malformed) {
+            // Bouncy Castle reports a wrong structure with various unchecked exceptions.
             throw TlsErrors.of(
                     Text.of(
                                     "ENCRYPTED_KEY_DAMAGED",
@@ -139,22 +156,25 @@ final class EncryptedKeys {
     /** One wrong passphrase in 256 yields valid padding, so the structure is checked too. */
     private static boolean isKey(byte[] der) {
         try {
-            Der key = Der.parse(der);
-            return key.element(0).tag() == Der.INTEGER && Arrays.equals(der, key.encode());
-        } catch (IllegalArgumentException e) {
+            return ASN1Sequence.getInstance(der).getObjectAt(0) instanceof ASN1Integer;
+        } catch (RuntimeException malformed) {
             return false;
         }
     }
 
     private static byte[] pkcs8(byte[] der, String passphrase)
             throws IOException, GeneralSecurityException {
-        Der info = Der.parse(der);
-        Der algorithm = info.element(0);
-        if (algorithm.element(0).hex().equals(PBES2)) {
-            return pbes2(algorithm.element(1), info.element(1).content(), passphrase);
+        EncryptedPrivateKeyInfo info = EncryptedPrivateKeyInfo.getInstance(der);
+        AlgorithmIdentifier algorithm = info.getEncryptionAlgorithm();
+        if (algorithm.getAlgorithm().equals(PKCSObjectIdentifiers.id_PBES2)) {
+            return pbes2(
+                    PBES2Parameters.getInstance(algorithm.getParameters()),
+                    info.getEncryptedData(),
+                    passphrase);
         }
-        int unused = iterations(algorithm.element(1));
-        EncryptedPrivateKeyInfo parsed = new EncryptedPrivateKeyInfo(der);
+        int unused =
+                iterations(PKCS12PBEParams.getInstance(algorithm.getParameters()).getIterations());
+        var parsed = new javax.crypto.EncryptedPrivateKeyInfo(der);
         Cipher cipher = Cipher.getInstance(parsed.getAlgName());
         cipher.init(
                 Cipher.DECRYPT_MODE,
@@ -164,22 +184,22 @@ final class EncryptedKeys {
         return cipher.doFinal(parsed.getEncryptedData());
     }
 
-    private static byte[] pbes2(Der parameters, byte[] encrypted, String passphrase)
+    private static byte[] pbes2(PBES2Parameters parameters, byte[] encrypted, String passphrase)
             throws GeneralSecurityException {
-        if (!parameters.element(0).element(0).hex().equals(PBKDF2)) {
+        KeyDerivationFunc function = parameters.getKeyDerivationFunc();
+        if (!function.getAlgorithm().equals(PKCSObjectIdentifiers.id_PBKDF2)) {
             throw unsupported();
         }
-        Der derivation = parameters.element(0).element(1);
-        Der encryption = parameters.element(1);
-        Scheme scheme = Scheme.find(each -> each.id.equals(encryption.element(0).hex()));
+        PBKDF2Params derivation = PBKDF2Params.getInstance(function.getParameters());
+        EncryptionScheme encryption = parameters.getEncryptionScheme();
+        Scheme scheme = Scheme.find(each -> each.id.equals(encryption.getAlgorithm().getId()));
         PBEKeySpec spec =
                 new PBEKeySpec(
                         passphrase.toCharArray(),
-                        derivation.element(0).content(),
-                        iterations(derivation),
+                        derivation.getSalt(),
+                        iterations(derivation.getIterationCount()),
                         scheme.keyBytes * Byte.SIZE);
-        Der last = derivation.elements().getLast();
-        String hash = last.tag() == Der.SEQUENCE ? HASHES.get(last.element(0).hex()) : "SHA1";
+        String hash = HASHES.get(derivation.getPrf().getAlgorithm());
         if (hash == null) {
             throw unsupported();
         }
@@ -187,12 +207,11 @@ final class EncryptedKeys {
                 SecretKeyFactory.getInstance("PBKDF2WithHmac" + hash)
                         .generateSecret(spec)
                         .getEncoded();
-        return scheme.decrypt(key, encryption.element(1).content(), encrypted);
+        byte[] iv = ASN1OctetString.getInstance(encryption.getParameters()).getOctets();
+        return scheme.decrypt(key, iv, encrypted);
     }
 
-    /** Returns the iteration count, which follows the salt in the parameters of every scheme. */
-    private static int iterations(Der parameters) {
-        BigInteger count = parameters.element(1).integer();
+    private static int iterations(BigInteger count) {
         Check.input(
                 count.signum() > 0 && count.compareTo(BigInteger.valueOf(ITERATIONS_MAX)) <= 0,
                 "the key's iteration count is not from 1 to %s: convert it with 'openssl pkcs8"

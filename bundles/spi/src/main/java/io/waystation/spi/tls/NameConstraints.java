@@ -1,5 +1,7 @@
 package io.waystation.spi.tls;
 
+import org.bouncycastle.asn1.ASN1OctetString;
+
 import java.io.IOException;
 import java.security.cert.X509CertSelector;
 import java.security.cert.X509Certificate;
@@ -45,7 +47,7 @@ public final class NameConstraints {
         }
         try {
             X509CertSelector selector = new X509CertSelector();
-            selector.setNameConstraints(Der.parse(extension).content());
+            selector.setNameConstraints(ASN1OctetString.getInstance(extension).getOctets());
             return selector.match(certificate);
         } catch (IOException unreadable) {
             return false;

@@ -3,6 +3,11 @@ package io.waystation.spi.tls;
 import io.waystation.spi.Check;
 import io.waystation.spi.text.Text;
 
+import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
+import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
+import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
+
+import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
@@ -53,10 +58,7 @@ final class PrivateKeys {
         return certificates.stream()
                 .sorted(Comparator.comparingInt(X509Certificate::getBasicConstraints))
                 .map(X509Certificate::getPublicKey)
-                .flatMap(
-                        key ->
-                                decode(isBare ? toPkcs8(der, key) : der, key.getAlgorithm())
-                                        .stream())
+                .flatMap(key -> decode(der, isBare, key).stream())
                 .findFirst()
                 .orElseThrow(
                         () ->
@@ -70,12 +72,13 @@ final class PrivateKeys {
                                                 .at("pem")));
     }
 
-    private static Optional<PrivateKey> decode(byte[] pkcs8, String algorithm) {
+    private static Optional<PrivateKey> decode(byte[] der, boolean isBare, PublicKey publicKey) {
         try {
+            byte[] pkcs8 = isBare ? toPkcs8(der, publicKey) : der;
             return Optional.of(
-                    KeyFactory.getInstance(algorithm)
+                    KeyFactory.getInstance(publicKey.getAlgorithm())
                             .generatePrivate(new PKCS8EncodedKeySpec(pkcs8)));
-        } catch (GeneralSecurityException otherAlgorithm) {
+        } catch (IOException | GeneralSecurityException otherAlgorithm) {
             return Optional.empty();
         }
     }
@@ -84,9 +87,9 @@ final class PrivateKeys {
      * Wraps a PKCS #1 or SEC 1 key as PKCS #8, the only format that the JDK reads, using the public
      * key's algorithm identifier.
      */
-    private static byte[] toPkcs8(byte[] bare, PublicKey publicKey) {
-        Der version = new Der(Der.INTEGER, new byte[] {0});
-        Der algorithm = Der.parse(publicKey.getEncoded()).element(0);
-        return Der.sequence(version, algorithm, new Der(Der.OCTET_STRING, bare)).encode();
+    private static byte[] toPkcs8(byte[] bare, PublicKey publicKey) throws IOException {
+        AlgorithmIdentifier algorithm =
+                SubjectPublicKeyInfo.getInstance(publicKey.getEncoded()).getAlgorithm();
+        return new PrivateKeyInfo(algorithm, bare).getEncoded();
     }
 }

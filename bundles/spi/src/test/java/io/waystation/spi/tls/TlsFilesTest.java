@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HexFormat;
 import java.util.List;
 
 /**
@@ -44,6 +45,10 @@ class TlsFilesTest {
                     openssl x509 -req -CA ca.crt -CAkey ca.key -days 2 -out $k.crt
                   cat ca.crt $k.crt > $k.reversed
                 done
+                for k in rsa rsa-pss ed25519; do
+                  openssl req -x509 -newkey $k -nodes -subj /O=Example/CN=ca -keyout $k-ca.key \\
+                    -addext subjectKeyIdentifier=0102 -addext authorityKeyIdentifier=none -out $k-ca.crt
+                done
                 openssl pkcs8 -topk8 -in rsa.key -nocrypt -out rsa.pk8
                 openssl pkcs8 -topk8 -in rsa.key -passout file:password -out rsa.encrypted
                 openssl rsa -in rsa.key -traditional -aes128 -passout file:password -out rsa.legacy
@@ -65,6 +70,10 @@ class TlsFilesTest {
                 openssl crl2pkcs7 -nocrl -certfile rsa.reversed -outform DER -out rsa.p7b
                 head -c 300 rsa.crt > cut.crt; head -c 300 rsa.p12 > cut.p12; : > empty
                 """;
+        run(script);
+    }
+
+    private static void run(String script) throws Exception {
         Process process =
                 new ProcessBuilder("sh", "-c", script)
                         .directory(directory.toFile())
@@ -179,14 +188,49 @@ class TlsFilesTest {
     }
 
     @Test
-    void issuesFromAnImportedAuthority() throws Exception {
-        TlsIdentity authority = read("ca.crt", "ca.key", null);
+    void refusesADeeplyNestedKey() throws IOException {
+        byte[] nested = HexFormat.of().parseHex("3080".repeat(100_000));
+        Files.writeString(directory.resolve("nested"), Pem.block("ENCRYPTED PRIVATE KEY", nested));
+        explainsBadInputInOneLine("ec.crt", "nested", "password", "is damaged");
+    }
+
+    @Test
+    void issuesAStrictlyValidChainWithoutWritingAFile() throws Exception {
+        CertificateIssuer issuer = new CertificateIssuer(directory.resolve("absent"));
+        TlsIdentity authority = issuer.authority("#1 集群", 2);
+        TlsIdentity node =
+                issuer.issue(authority, "n".repeat(80), List.of("*.mq.example", "::1"), 2);
+
+        assertEquals("CN=\\#1 集群", node.certificate().getIssuerX500Principal().getName());
+        verifyWithOpenSsl(node, "-x509_strict -verify_ip ::1 -verify_hostname a.mq.example");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"", "a b", "a..b", "主机", "10.0.0.256", "10.0.0.0/8", "::1/64", "mq:9876"})
+    void refusesToCertifyAnInvalidHost(String host) {
+        assertThrows(
+                WaystationException.class,
+                () -> new CertificateIssuer(directory).selfSigned("n1", List.of(host), 2));
+    }
+
+    private static void verifyWithOpenSsl(TlsIdentity node, String options) throws Exception {
+        Files.writeString(directory.resolve("issued"), Pem.of(List.of(node.certificate())));
+        Files.writeString(directory.resolve("issuer"), Pem.of(List.of(node.chain().getLast())));
+        run("openssl verify -CAfile issuer -purpose sslserver " + options + " issued");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ca", "rsa-ca", "rsa-pss-ca", "ed25519-ca"})
+    void issuesFromAnImportedAuthority(String name) throws Exception {
+        TlsIdentity authority = read(name + ".crt", name + ".key", null);
 
         TlsIdentity node =
                 new CertificateIssuer(directory)
                         .issue(authority, "n,1", List.of("mq.example", "10.0.0.1"), 2);
 
         node.certificate().verify(authority.certificate().getPublicKey());
+        verifyWithOpenSsl(node, "-verify_hostname mq.example");
         assertEquals(
                 List.of("mq.example", "10.0.0.1"), CertificateInfo.of("", node.chain()).hosts());
         node.requireValid("", Instant.now());

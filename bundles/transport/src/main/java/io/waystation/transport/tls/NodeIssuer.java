@@ -27,7 +27,7 @@ record NodeIssuer(TlsIdentity authority) {
                 .toList();
     }
 
-    /** Creates a key and a certificate for the permitted hosts. Blocks for about a second. */
+    /** Creates a key and a certificate for the permitted hosts. */
     TlsIdentity issue(CertificateIssuer issuer, NodeId node, Collection<String> hosts) {
         // Clients apply name constraints to a common name that looks like a host name.
         String name = isConstrained() ? "Waystation node " + node : node.value();

@@ -215,6 +215,7 @@ class LayersTest {
                     .should()
                     .callMethod(Files.class, "move", Path.class, Path.class, CopyOption[].class);
 
+    /** The SPI's jar embeds what it uses of Bouncy Castle. */
     @ArchTest
     static final ArchRule spiNeedsOnlyTheJdk =
             classes()
@@ -226,8 +227,18 @@ class LayersTest {
                             "io.waystation.spi..",
                             "java..",
                             "javax..",
+                            "..bouncycastle..",
                             "org.jspecify.annotations..",
                             "org.osgi.annotation..");
+
+    @ArchTest
+    static final ArchRule bouncyCastleStaysInsideTheSpi =
+            noClasses()
+                    .that()
+                    .resideOutsideOfPackage("io.waystation.spi.tls")
+                    .should()
+                    .dependOnClassesThat()
+                    .resideInAPackage("..bouncycastle..");
 
     @ArchTest
     static void managementExportsWhatTheConsoleUses(JavaClasses all) {
