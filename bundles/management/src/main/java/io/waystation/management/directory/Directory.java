@@ -103,8 +103,8 @@ public final class Directory implements IdentityProvider {
                             settings,
                             connection -> {
                                 DirectoryUser user =
-                                        DirectoryUser.find(
-                                                connection, settings, name, clock.millis());
+                                        new UserSearch(connection, settings, clock.millis())
+                                                .bySignInName(name);
                                 lockouts.attempt(
                                         user.subject(),
                                         () -> connection.verifyPassword(user.dn(), password));
@@ -145,7 +145,8 @@ public final class Directory implements IdentityProvider {
                         identify(
                                 connection,
                                 settings,
-                                DirectoryUser.find(connection, settings, name, clock.millis())));
+                                new UserSearch(connection, settings, clock.millis())
+                                        .byUniqueName(name)));
     }
 
     private static ExternalIdentity identify(

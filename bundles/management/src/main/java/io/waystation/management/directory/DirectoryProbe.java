@@ -72,8 +72,8 @@ final class DirectoryProbe {
                 report.step(
                         "find-user",
                         () ->
-                                DirectoryUser.find(
-                                        connection, settings, name, System.currentTimeMillis()),
+                                new UserSearch(connection, settings, System.currentTimeMillis())
+                                        .bySignInName(name),
                         DirectoryUser::dn);
         if (!password.isEmpty()) {
             DirectoryUser unused =
