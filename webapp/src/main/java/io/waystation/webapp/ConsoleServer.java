@@ -81,6 +81,9 @@ public final class ConsoleServer {
     private static final int IDLE_SESSION_S = (int) TimeUnit.MINUTES.toSeconds(30);
     private static final long STOP_TIMEOUT_MS = 2_000;
 
+    /** An access token with the 200 groups that Entra ID sends at most has about 12 KiB. */
+    private static final int HEADER_BYTES_MAX = 32 << 10;
+
     /** The HTTP Strict Transport Security (HSTS) max-age, in seconds. */
     private static final long STRICT_TRANSPORT_S = TimeUnit.DAYS.toSeconds(180);
 
@@ -143,6 +146,7 @@ public final class ConsoleServer {
     private static HttpConfiguration http() {
         HttpConfiguration http = new HttpConfiguration();
         http.setSendServerVersion(false);
+        http.setRequestHeaderSize(HEADER_BYTES_MAX);
         return http;
     }
 

@@ -1,10 +1,16 @@
 package io.waystation.console;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.waystation.system.drill.ThreeNodes;
+
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -30,6 +36,24 @@ final class Api {
     static Api withToken(String url, String token) {
         Api api = new Api(url);
         api.token = token;
+        return api;
+    }
+
+    /** Creates the first administrator of a new node, and signs in. */
+    static Api setUp(String url, Path home) throws Exception {
+        Api api = new Api(url);
+        // The first request starts the management service, which writes the setup code.
+        assertEquals(401, api.call("GET", "/status", ""));
+        Map<String, String> account =
+                Map.of(
+                        "code",
+                        ConsoleNode.setupCode(home),
+                        "name",
+                        ConsoleNode.ADMINISTRATOR,
+                        "password",
+                        ConsoleNode.PASSWORD);
+        assertEquals(200, api.call("POST", "/set-up", ThreeNodes.JSON.writeValueAsString(account)));
+        assertEquals(200, api.signIn(ConsoleNode.ADMINISTRATOR, ConsoleNode.PASSWORD));
         return api;
     }
 

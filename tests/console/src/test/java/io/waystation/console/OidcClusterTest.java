@@ -82,16 +82,7 @@ final class OidcClusterTest {
     }
 
     private static Api configure(ConsoleCluster cluster, KeycloakServer keycloak) throws Exception {
-        Api api = new Api(cluster.url());
-        // The first request starts the management service, which writes the setup code.
-        assertEquals(401, api.call("GET", "/status", ""));
-        Map<String, String> account =
-                Map.of(
-                        "code", ConsoleNode.setupCode(cluster.homes().getFirst()),
-                        "name", ConsoleNode.ADMINISTRATOR,
-                        "password", ConsoleNode.PASSWORD);
-        assertEquals(200, api.call("POST", "/set-up", ThreeNodes.JSON.writeValueAsString(account)));
-        assertEquals(200, api.signIn(ConsoleNode.ADMINISTRATOR, ConsoleNode.PASSWORD));
+        Api api = Api.setUp(cluster.url(), cluster.homes().getFirst());
         assertEquals(
                 2, api.call("POST", "/settings", "{\"TRUSTED_PROXIES\": \"127.0.0.1\"}") / 100);
         Map<String, Object> settings =

@@ -1,11 +1,14 @@
 package io.waystation.management.oidc;
 
+import com.nimbusds.jwt.JWTClaimsSet;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Reads claims by a path such as {@code realm_access.roles}. */
 final class Claims {
@@ -37,6 +40,10 @@ final class Claims {
         return find(claims, path) instanceof String text && !text.isBlank()
                 ? Optional.of(text)
                 : Optional.empty();
+    }
+
+    static boolean hasAny(JWTClaimsSet claims, String... names) {
+        return Stream.of(names).anyMatch(name -> claims.getClaim(name) != null);
     }
 
     /** Tries each dot as a separator, because names such as URLs contain dots themselves. */

@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.net.URI;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -46,6 +47,13 @@ record OidcClient(
 
     private static final Set<String> TEMPORARY_ERRORS =
             Set.of("server_error", "temporarily_unavailable");
+
+    /**
+     * The groups or roles that the provider reports for a user.
+     *
+     * @param hasOverage whether it has omitted the groups because of their number
+     */
+    record Groups(List<String> names, boolean hasOverage) {}
 
     static OidcClient of(OidcSettings settings, InstantSource clock) {
         ProviderHttp http = new ProviderHttp(settings.tls(), ProviderHttp.TIMEOUT);
@@ -143,15 +151,31 @@ record OidcClient(
      *
      * @param idClaims the claims of the verified ID token; empty if a refresh returned none
      */
-    List<String> groups(String subject, Map<String, Object> idClaims, OIDCTokens tokens) {
-        return groupsIn(idClaims)
-                .or(
-                        () ->
-                                verifier.ownAccessToken(tokens.getAccessToken().getValue())
-                                        .filter(claims -> subject.equals(claims.getSubject()))
-                                        .flatMap(claims -> groupsIn(claims.getClaims())))
-                .or(() -> groupsIn(userInfo(subject, tokens)))
-                .orElse(List.of());
+    Groups groups(String subject, Map<String, Object> idClaims, OIDCTokens tokens) {
+        Map<String, Object> accessClaims =
+                groupsIn(idClaims).isPresent()
+                        ? Map.of()
+                        : verifier.ownAccessToken(
+                                tokens.getAccessToken().getValue(), subject, idClaims);
+        return new Groups(
+                groupsIn(idClaims)
+                        .or(() -> groupsIn(accessClaims))
+                        .or(() -> groupsIn(userInfo(subject, tokens)))
+                        .orElse(List.of()),
+                hasOverage(idClaims) || hasOverage(accessClaims));
+    }
+
+    private Groups bearerGroups(JWTClaimsSet token) {
+        Map<String, Object> claims = token.getClaims();
+        List<String> names = new ArrayList<>(groupsIn(claims).orElse(List.of()));
+        if (EntraTokens.isServicePrincipal(token)) {
+            Claims.strings(claims, EntraTokens.APP_ROLES).ifPresent(names::addAll);
+        }
+        return new Groups(names.stream().distinct().toList(), hasOverage(claims));
+    }
+
+    private boolean hasOverage(Map<String, Object> claims) {
+        return EntraTokens.hasGroupOverage(claims) && groupsIn(claims).isEmpty();
     }
 
     private Optional<List<String>> groupsIn(Map<String, Object> claims) {
@@ -205,31 +229,47 @@ record OidcClient(
         return identity(
                 claims.getSubject(),
                 nameIn(claims.getClaims()).orElse(claims.getSubject()),
-                groupsIn(claims.getClaims()).orElse(List.of()));
+                bearerGroups(claims));
     }
 
     Optional<String> nameIn(Map<String, Object> claims) {
         return Claims.string(claims, settings.usernameClaim());
     }
 
-    Optional<Grant> grant(List<String> groups) {
-        return settings.roles().grantOf(groups::contains);
+    /**
+     * Returns the roles of a user's groups.
+     *
+     * @throws OidcException NO_ROLE or GROUP_OVERAGE if there are none
+     */
+    Grant grant(String name, Groups groups) {
+        return settings.roles()
+                .grantOf(groups.names()::contains)
+                .orElseThrow(() -> noRole(name, groups));
     }
 
-    ExternalIdentity identity(String subject, String name, List<String> groups) {
-        Grant grant =
-                grant(groups)
-                        .orElseThrow(
-                                () ->
-                                        new OidcException(
-                                                Kind.NO_ROLE,
-                                                Text.of(
-                                                        "OIDC_NO_ROLE",
-                                                        "{0} has no role, because no group in the"
-                                                            + " claim {1} is mapped to one: {2}",
-                                                        name,
-                                                        settings.rolesClaim(),
-                                                        groups)));
+    private OidcException noRole(String name, Groups groups) {
+        if (groups.hasOverage()) {
+            return new OidcException(
+                    Kind.GROUP_OVERAGE,
+                    Text.of(
+                            "OIDC_GROUP_OVERAGE",
+                            "{0} has no role, because the provider omits the groups of a user who"
+                                + " is in too many (group overage). Have it send only the groups"
+                                + " that are assigned to the application, or use app roles",
+                            name));
+        }
+        return new OidcException(
+                Kind.NO_ROLE,
+                Text.of(
+                        "OIDC_NO_ROLE",
+                        "{0} has no role, because no group in the claim {1} is mapped to one: {2}",
+                        name,
+                        settings.rolesClaim(),
+                        groups.names()));
+    }
+
+    ExternalIdentity identity(String subject, String name, Groups groups) {
+        Grant grant = grant(name, groups);
         try {
             return new ExternalIdentity(OpenIdConnect.ID, name, subject, grant);
         } catch (ManagementException e) {

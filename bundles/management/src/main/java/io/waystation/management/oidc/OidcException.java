@@ -28,7 +28,9 @@ public final class OidcException extends RuntimeException implements Coded {
         /** The provider refused the request, or a token is invalid. */
         REFUSED,
         /** The user is authenticated, but none of their groups is mapped to a role. */
-        NO_ROLE
+        NO_ROLE,
+        /** The user has no role, because the provider omits their too numerous groups. */
+        GROUP_OVERAGE
     }
 
     private final Kind kind;
@@ -58,7 +60,7 @@ public final class OidcException extends RuntimeException implements Coded {
         Reason reason =
                 switch (kind) {
                     case DISABLED, EXPIRED, REFUSED -> Reason.NOT_SIGNED_IN;
-                    case NO_ROLE -> Reason.NOT_ALLOWED;
+                    case NO_ROLE, GROUP_OVERAGE -> Reason.NOT_ALLOWED;
                     case UNAVAILABLE -> Reason.FAILED;
                 };
         return new ManagementException(reason, text, this);

@@ -33,6 +33,9 @@ import java.util.function.Supplier;
 public final class OidcSession {
     private static final Logger LOG = LoggerFactory.getLogger(OidcSession.class);
 
+    /** Providers and proxies refuse long URLs, and an ID token grows with its groups. */
+    private static final int HINT_CHARS_MAX = 6_000;
+
     private final Supplier<Optional<OidcClient>> clients;
     private final OidcSettings signedInWith;
     private final ExternalIdentity identity;
@@ -97,7 +100,7 @@ public final class OidcSession {
         try {
             return clients.get()
                     .filter(client -> client.settings().isSameClient(signedInWith))
-                    .flatMap(this::refresh);
+                    .map(this::refresh);
         } catch (OidcException e) {
             if (e.kind() == Kind.UNAVAILABLE) {
                 throw e.toManagementException();
@@ -107,7 +110,7 @@ public final class OidcSession {
         }
     }
 
-    private Optional<Grant> refresh(OidcClient client) {
+    private Grant refresh(OidcClient client) {
         OIDCTokens tokens = client.redeem(new RefreshTokenGrant(refreshToken));
         // Keep a rotated token first: the old one is spent even if a later step fails.
         if (tokens.getRefreshToken() != null) {
@@ -123,7 +126,7 @@ public final class OidcSession {
             idToken = tokens.getIDToken();
             idClaims = claims.getClaims();
         }
-        return client.grant(client.groups(identity.subject(), idClaims, tokens));
+        return client.grant(identity.name(), client.groups(identity.subject(), idClaims, tokens));
     }
 
     /**
@@ -132,12 +135,13 @@ public final class OidcSession {
      */
     public Optional<URI> signOutUri() {
         ClientID client = new ClientID(signedInWith.clientId());
+        JWT hint = idToken.serialize().length() <= HINT_CHARS_MAX ? idToken : null;
         return Optional.ofNullable(endSessionEndpoint)
                 .map(
                         endpoint ->
                                 new LogoutRequest(
                                                 endpoint,
-                                                idToken,
+                                                hint,
                                                 null,
                                                 client,
                                                 redirectUri,

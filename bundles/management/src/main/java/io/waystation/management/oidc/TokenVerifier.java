@@ -1,5 +1,7 @@
 package io.waystation.management.oidc;
 
+import static io.waystation.management.oidc.Claims.hasAny;
+
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.jwk.JWK;
@@ -23,9 +25,9 @@ import java.time.InstantSource;
 import java.util.Date;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * Verifies the provider's signed tokens. Methods throw an {@link OidcException}: REFUSED for an
@@ -51,7 +53,7 @@ record TokenVerifier(OidcSettings settings, Discovery discovery, InstantSource c
     private static final String PLAIN_TYPE = "jwt";
     private static final String ACCESS_TYPE = "at+jwt";
 
-    /** A token with a valid signature, issuer and time, and the type from its header. */
+    /** A token with a valid signature, issuer and time, and its type. */
     private record Verified(String type, JWTClaimsSet claims) {}
 
     /**
@@ -98,15 +100,22 @@ record TokenVerifier(OidcSettings settings, Discovery discovery, InstantSource c
     }
 
     /**
-     * Returns the claims of an access token from the token endpoint. Returns empty if it is opaque
-     * or only its own resource server can verify it, which is valid.
+     * Returns the claims of a user's access token from the token endpoint. Returns none if it is
+     * opaque or only its own resource server can interpret it, which is valid.
      */
-    Optional<JWTClaimsSet> ownAccessToken(String token) {
+    Map<String, Object> ownAccessToken(String token, String subject, Map<String, Object> idClaims) {
         try {
-            return Optional.of(verify(token, Discovery.REFETCH_INTERVAL).claims());
+            JWTClaimsSet claims = verify(token, Discovery.REFETCH_INTERVAL).claims();
+            boolean isForApi = claims.getAudience().contains(settings.audience());
+            // The two tokens of AD FS need not share any claim about their user.
+            boolean describesUser =
+                    subject.equals(claims.getSubject())
+                            || adFs().isPresent()
+                            || (isForApi && EntraTokens.isSameUser(idClaims, claims.getClaims()));
+            return describesUser ? claims.getClaims() : Map.of();
         } catch (OidcException e) {
             if (e.kind() == Kind.REFUSED) {
-                return Optional.empty();
+                return Map.of();
             }
             throw e;
         }
@@ -127,14 +136,19 @@ record TokenVerifier(OidcSettings settings, Discovery discovery, InstantSource c
         if (claims.getClaim("token_use") instanceof String use) {
             return use.equals("access");
         }
-        // An ID token's audience is a client, and it has no scope.
-        return !hasAny(claims, "nonce", "at_hash", "c_hash", "events")
-                && (hasAny(claims, "scope", "scp")
-                        || !claims.getAudience().contains(settings.clientId()));
+        // AD FS's access tokens have their type by now, so this is an ID token.
+        if (adFs().isPresent() || hasAny(claims, "nonce", "at_hash", "c_hash", "events")) {
+            return false;
+        }
+        if (hasAny(claims, "scope", "scp") || EntraTokens.isServicePrincipal(claims)) {
+            return true;
+        }
+        // An ID token's audience is a client. In Entra ID, an API can be a client too.
+        return !EntraTokens.isEntra(claims) && !claims.getAudience().contains(settings.clientId());
     }
 
-    private static boolean hasAny(JWTClaimsSet claims, String... names) {
-        return Stream.of(names).anyMatch(name -> claims.getClaim(name) != null);
+    private Optional<AdFsTokens> adFs() {
+        return AdFsTokens.of(discovery.metadata());
     }
 
     /**
@@ -156,12 +170,13 @@ record TokenVerifier(OidcSettings settings, Discovery discovery, InstantSource c
         processor.setJWSKeySelector(
                 new JWSVerificationKeySelector<>(
                         ALGORITHMS, (selector, _) -> keys(selector, keysAgeMax)));
-        // The callers check the type.
+        // The type and the claims are checked afterwards.
         processor.setJWSTypeVerifier((_, _) -> {});
-        processor.setJWTClaimsSetVerifier((claims, _) -> checkClaims(claims));
+        processor.setJWTClaimsSetVerifier((_, _) -> {});
         try {
-            JWTClaimsSet claims = processor.process(jwt, null);
-            return new Verified(type(jwt), claims);
+            Verified verified = requireIssuer(type(jwt), processor.process(jwt, null));
+            checkClaims(verified.claims());
+            return verified;
         } catch (BadJOSEException | JOSEException e) {
             throw new OidcException(
                     Kind.REFUSED,
@@ -201,14 +216,27 @@ record TokenVerifier(OidcSettings settings, Discovery discovery, InstantSource c
         return known.isEmpty() ? selector.select(discovery.documents(ageMax).keys()) : known;
     }
 
-    private void checkClaims(JWTClaimsSet claims) {
-        if (!settings.issuer().equals(claims.getIssuer())) {
-            throw refused(
-                    Text.of(
-                            "JWT_ISSUER",
-                            "The token has the wrong issuer {0}",
-                            claims.getIssuer()));
+    private Verified requireIssuer(String type, JWTClaimsSet claims) {
+        if (adFs().filter(tokens -> tokens.isAccessToken(claims)).isPresent()) {
+            return new Verified(ACCESS_TYPE, AdFsTokens.withSubject(claims));
         }
+        if (settings.issuer().equals(claims.getIssuer())) {
+            return new Verified(type, claims);
+        }
+        throw refused(
+                EntraTokens.isVersionOne(claims)
+                        ? Text.of(
+                                "JWT_ENTRA_VERSION",
+                                "The token has version 1.0 and the wrong issuer {0}; set"
+                                        + " requestedAccessTokenVersion to 2 in the app's manifest",
+                                claims.getIssuer())
+                        : Text.of(
+                                "JWT_ISSUER",
+                                "The token has the wrong issuer {0}",
+                                claims.getIssuer()));
+    }
+
+    private void checkClaims(JWTClaimsSet claims) {
         if (!hasAny(claims, "sub") || !hasAny(claims, "exp") || !hasAny(claims, "iat")) {
             throw refused(
                     Text.of("JWT_CLAIMS", "The token lacks one of the claims sub, exp and iat"));

@@ -51,7 +51,7 @@ final class CodeFlowTest {
     @Test
     void signsInWithPkceAndSignsOut() {
         String idToken = sign(idClaims());
-        issue(idToken, OPAQUE, "first");
+        provider.issue(idToken, OPAQUE, "first");
         OidcSession session = finish();
         assertEquals("oidc:alice", session.signIn().identity().who());
         assertEquals(Grant.of(Role.OPERATOR), session.signIn().identity().grant());
@@ -73,7 +73,7 @@ final class CodeFlowTest {
 
     @Test
     void refusesAResponseThatThisBrowserDidNotRequest() {
-        issue(sign(idClaims()), OPAQUE, "first");
+        provider.issue(sign(idClaims()), OPAQUE, "first");
         OpenIdConnect service = provider.service;
         for (String ticket : List.of("", "1-x", service.begin(CALLBACK).ticket())) {
             assertFails(Kind.EXPIRED, "", () -> service.finish(CALLBACK, response(), ticket));
@@ -112,24 +112,24 @@ final class CodeFlowTest {
 
     @Test
     void refusesASessionThatCouldNotBeConfirmedLater() {
-        issue(sign(idClaims()), OPAQUE, null);
+        provider.issue(sign(idClaims()), OPAQUE, null);
         assertFails(Kind.REFUSED, "offline_access", this::finish);
     }
 
     @Test
     void acceptsANewKeyAtOnce() {
         provider.publish(NEXT_KEY);
-        issue(sign(idClaims(), NEXT_KEY, "JWT"), OPAQUE, "first");
+        provider.issue(sign(idClaims(), NEXT_KEY, "JWT"), OPAQUE, "first");
         assertEquals("alice", finish().signIn().identity().name());
     }
 
     @Test
     void findsTheGroupsInTheAccessTokenOrUserInfo() {
         String withoutGroups = sign(idClaims().claim("access", null));
-        issue(withoutGroups, sign(provider.claims("account")), "first");
+        provider.issue(withoutGroups, sign(provider.claims("account")), "first");
         assertEquals(Grant.of(Role.OPERATOR), finish().signIn().identity().grant());
 
-        issue(withoutGroups, sign(provider.claims("account"), NEXT_KEY, "JWT"), "first");
+        provider.issue(withoutGroups, sign(provider.claims("account"), NEXT_KEY, "JWT"), "first");
         Map<String, String> staff = Map.of("roles", "staff");
         provider.respond("/userinfo", Response.json(Map.of("sub", "id-1", "access", staff)));
         assertEquals(Grant.of(Role.VIEWER), finish().signIn().identity().grant());
@@ -142,17 +142,18 @@ final class CodeFlowTest {
     @Test
     void confirmsTheUserWithTheLatestRefreshToken() {
         Revalidator session = signIn();
-        issue(sign(idClaims().claim("access", Map.of("roles", "admins"))), OPAQUE, "second");
+        provider.issue(
+                sign(idClaims().claim("access", Map.of("roles", "admins"))), OPAQUE, "second");
         assertEquals(Optional.of(Grant.of(Role.ADMINISTRATOR)), session.currentGrant());
         assertEquals("first", lastTokenRequest("refresh_token"));
 
-        issue(null, sign(provider.claims("account")), null);
+        provider.issue(null, sign(provider.claims("account")), null);
         assertEquals(Optional.of(Grant.of(Role.OPERATOR)), session.currentGrant());
         assertEquals("second", lastTokenRequest("refresh_token"));
 
-        issue(sign(idClaims().claim("access", Map.of("roles", List.of()))), OPAQUE, null);
+        provider.issue(sign(idClaims().claim("access", Map.of("roles", List.of()))), OPAQUE, null);
         assertEquals(Optional.empty(), session.currentGrant());
-        issue(sign(idClaims().subject("id-2")), OPAQUE, null);
+        provider.issue(sign(idClaims().subject("id-2")), OPAQUE, null);
         assertEquals(Optional.empty(), session.currentGrant());
     }
 
@@ -193,22 +194,12 @@ final class CodeFlowTest {
     }
 
     private Revalidator signIn() {
-        issue(sign(idClaims()), OPAQUE, "first");
+        provider.issue(sign(idClaims()), OPAQUE, "first");
         return finish().signIn().revalidator();
     }
 
     private JWTClaimsSet.Builder idClaims() {
         return provider.claims(CLIENT).claim("nonce", parameter(redirect.location(), "nonce"));
-    }
-
-    private void issue(String idToken, String accessToken, String refreshToken) {
-        Map<String, String> tokens = new HashMap<>();
-        tokens.put("token_type", "Bearer");
-        tokens.put("id_token", idToken);
-        tokens.put("access_token", accessToken);
-        tokens.put("refresh_token", refreshToken);
-        tokens.values().removeIf(value -> value == null);
-        provider.respond("/token", Response.json(tokens));
     }
 
     private Map<String, String> response() {
@@ -240,7 +231,7 @@ final class CodeFlowTest {
     }
 
     private void assertRefused(String text, String idToken) {
-        issue(idToken, OPAQUE, "first");
+        provider.issue(idToken, OPAQUE, "first");
         assertFails(Kind.REFUSED, text, this::finish);
     }
 

@@ -123,6 +123,17 @@ final class TestProvider implements AutoCloseable {
         responses.put(path, response);
     }
 
+    /** Sets the response of the token endpoint; null omits a token. */
+    void issue(String idToken, String accessToken, String refreshToken) {
+        Map<String, String> tokens = new HashMap<>();
+        tokens.put("token_type", "Bearer");
+        tokens.put("id_token", idToken);
+        tokens.put("access_token", accessToken);
+        tokens.put("refresh_token", refreshToken);
+        tokens.values().removeIf(value -> value == null);
+        respond("/token", Response.json(tokens));
+    }
+
     void publish(RSAKey key) {
         respond("/keys", Response.json(new JWKSet(key).toJSONObject()));
     }
