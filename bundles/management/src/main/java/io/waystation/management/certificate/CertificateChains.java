@@ -32,8 +32,7 @@ record CertificateChains(List<X509Certificate> authorities) {
     private static final String ANY_USAGE = "2.5.29.37.0";
 
     /**
-     * Returns the valid path from the first certificate to the highest trusted CA above it. It does
-     * not end at a trusted intermediate CA, so that a root's revocation of that CA applies.
+     * Returns the valid path from the first certificate to a trusted CA and its trusted issuers.
      */
     List<X509Certificate> verify(List<X509Certificate> presented, Instant now)
             throws CertificateRefusal {
@@ -50,7 +49,7 @@ record CertificateChains(List<X509Certificate> authorities) {
             throws CertificateRefusal {
         List<X509Certificate> path = new ArrayList<>(List.of(presented.getFirst()));
         List<X509Certificate> offered = presented.stream().limit(PATH_LENGTH_MAX).toList();
-        while (path.size() < PATH_LENGTH_MAX && !isSignedBy(path.getLast(), path.getLast())) {
+        while (path.size() < PATH_LENGTH_MAX && !isRoot(path.getLast())) {
             Optional<X509Certificate> issuer =
                     issuer(path, authorities, now)
                             .or(
@@ -71,6 +70,29 @@ record CertificateChains(List<X509Certificate> authorities) {
                             CertificateText.name(path.getLast().getIssuerX500Principal())));
         }
         return path;
+    }
+
+    /**
+     * Continues a path through all known issuers, trusted or not, because the revocation of any of
+     * them applies to it.
+     */
+    List<X509Certificate> ancestry(
+            List<X509Certificate> path, List<X509Certificate> presented, Instant now) {
+        List<X509Certificate> all = new ArrayList<>(path);
+        List<X509Certificate> offered = presented.stream().limit(PATH_LENGTH_MAX).toList();
+        while (!isRoot(all.getLast())) {
+            Optional<X509Certificate> issuer =
+                    issuer(all, authorities, now).or(() -> issuer(all, offered, now));
+            if (issuer.isEmpty()) {
+                break;
+            }
+            all.add(issuer.get());
+        }
+        return all;
+    }
+
+    static boolean isRoot(X509Certificate certificate) {
+        return isSignedBy(certificate, certificate);
     }
 
     /** Prefers a current certificate, because a renewed CA may be listed with its predecessor. */

@@ -92,7 +92,7 @@ final class CertificateChanges {
     }
 
     /** Keeps the CA's revocation lists, which still apply if a trusted CA has issued this one. */
-    static Map<String, String> removeAuthority(KeyValues shared, String id) {
+    static Map<String, String> removeAuthority(KeyValues shared, String id, Instant now) {
         List<X509Certificate> left = new ArrayList<>(StoredCertificates.authorities(shared));
         if (!left.removeIf(each -> ClientCertificateStatus.Authority.id(each).equals(id))) {
             throw ManagementException.notFound("client CA", CertificateText.printable(id));
@@ -102,7 +102,23 @@ final class CertificateChanges {
                     "LAST_CLIENT_CA",
                     "The last client CA cannot be removed while client certificates are on");
         }
+        requireRevocationsHold(StoredCertificates.policy(shared), left, now);
         return StoredCertificates.putAuthorities(left);
+    }
+
+    /** A revoked CA is the only stored link between its issuer's list and the CAs below it. */
+    private static void requireRevocationsHold(
+            CertificatePolicy before, List<X509Certificate> left, Instant now) {
+        CertificatePolicy after = before.withAuthorities(left);
+        for (X509Certificate each : left) {
+            if (before.isRevoked(each, now) && !after.isRevoked(each, now)) {
+                throw Reason.INVALID.because(
+                        "CLIENT_CA_LINKS_REVOCATION",
+                        "Without this CA, a revoked chain would be accepted again: remove {0}"
+                                + " first",
+                        CertificateText.subject(each));
+            }
+        }
     }
 
     static Map<String, String> putLists(KeyValues shared, List<X509CRL> uploaded) {

@@ -75,6 +75,7 @@ public record CertificateTestResult(
                                 CertificateText.subject(issuer)));
             }
         }
+        policy.missingIssuer(path.getLast(), now).ifPresent(warnings::add);
         return warnings;
     }
 }

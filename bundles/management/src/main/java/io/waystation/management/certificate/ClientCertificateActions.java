@@ -222,7 +222,7 @@ public final class ClientCertificateActions {
         return change(
                 REMOVE_CLIENT_CA,
                 new Change(CertificateText.printable(id), subject, ""),
-                shared -> CertificateChanges.removeAuthority(shared, id));
+                shared -> CertificateChanges.removeAuthority(shared, id, Instant.now()));
     }
 
     @Endpoint(

@@ -184,7 +184,7 @@ public final class NodeCertificates implements ClientCertificates {
                 && (current.policy.authorities().isEmpty() || current.node.isEmpty());
     }
 
-    /** Returns the alarms about missing rules, outdated revocation lists and expiring CAs. */
+    /** Returns the alarms about missing rules or issuers, outdated lists and expiring CAs. */
     public List<ReplicaAlarm> alarms() {
         Rules current = rules;
         if (current.policy.mode() == CertificateMode.OFF) {
@@ -217,12 +217,20 @@ public final class NodeCertificates implements ClientCertificates {
             }
         }
         for (X509Certificate authority : current.policy.authorities()) {
+            String id = ClientCertificateStatus.Authority.id(authority);
+            current.policy
+                    .missingIssuer(authority, now)
+                    .map(
+                            text ->
+                                    new ReplicaAlarm(
+                                            "CLIENT_CA_ISSUER_MISSING", id, 0, text.toString()))
+                    .ifPresent(alarms::add);
             Instant expiry = authority.getNotAfter().toInstant();
             if (now.plus(EXPIRY_WARNING).isAfter(expiry)) {
                 alarms.add(
                         new ReplicaAlarm(
                                 "CLIENT_CA_EXPIRES",
-                                ClientCertificateStatus.Authority.id(authority),
+                                id,
                                 0,
                                 "The client CA %s is valid only until %s. Add its successor, then remove it"
                                         .formatted(CertificateText.subject(authority), expiry)));

@@ -1,5 +1,8 @@
 package io.waystation.management.certificate;
 
+import com.unboundid.asn1.ASN1Element;
+import com.unboundid.asn1.ASN1Exception;
+
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 
@@ -38,9 +41,6 @@ record RevocationList(
     private static final int CRL_SIGN = 6;
     private static final int ID_CHARS = 16;
     private static final int SERIAL_BITS_MAX = 256;
-
-    /** The length of the DER headers before a CRL number: an octet string and an integer. */
-    private static final int NUMBER_AT = 4;
 
     /**
      * Verifies an uploaded list.
@@ -102,7 +102,7 @@ record RevocationList(
             throw Reason.INVALID.because(
                     "CRL_ISSUER",
                     "The revocation list is from {0}, which is not a trusted client CA: add that CA"
-                            + " first",
+                            + " first, with every CA between it and a trusted root",
                     issuer);
         }
         X509Certificate signer =
@@ -137,9 +137,16 @@ record RevocationList(
 
     private static String number(X509CRL list) {
         byte[] value = list.getExtensionValue(NUMBER);
-        return value == null || value.length <= NUMBER_AT || value.length > Byte.MAX_VALUE
-                ? ""
-                : new BigInteger(1, value, NUMBER_AT, value.length - NUMBER_AT).toString(16);
+        if (value == null || value.length > Byte.MAX_VALUE) {
+            return "";
+        }
+        try {
+            // The LDAP library's decoder, because Bouncy Castle is private to the SPI.
+            ASN1Element number = ASN1Element.decode(ASN1Element.decode(value).getValue());
+            return new BigInteger(1, number.getValue()).toString(16);
+        } catch (ASN1Exception malformed) {
+            return "";
+        }
     }
 
     boolean isOlderThan(RevocationList stored) {

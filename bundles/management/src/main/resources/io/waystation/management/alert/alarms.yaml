@@ -1206,6 +1206,19 @@
   page: tls
   manual: client-certificates.md#nodes
 
+- name: CLIENT_CA_ISSUER_MISSING
+  severity: warning
+  scope: node
+  condition: the issuer of a client CA is not stored, and another client CA may have revoked it
+  en:
+    title: Issuer of a client CA missing
+    remedy: Add the CAs between it and the trusted root. If it belongs to another hierarchy, acknowledge the alarm.
+  zh:
+    title: 缺少客户端 CA 的签发者
+    remedy: 请添加它与受信任根 CA 之间的 CA。如果它属于其他证书体系，请确认此告警。
+  page: client-certificates
+  manual: client-certificates.md#revocation
+
 - name: CLIENT_CA_EXPIRES
   severity: error
   scope: node

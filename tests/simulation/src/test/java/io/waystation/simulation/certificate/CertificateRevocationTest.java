@@ -6,16 +6,22 @@ import static io.waystation.simulation.certificate.CertifiedNodes.send;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import com.fasterxml.jackson.databind.JsonNode;
+
 import io.waystation.spi.tls.TlsContexts;
 import io.waystation.spi.tls.TlsFiles;
 import io.waystation.spi.tls.TlsIdentity;
 import io.waystation.wire.net.RemotingChannel;
 import io.waystation.wire.net.TlsOptions;
 
+import org.bouncycastle.asn1.x509.CRLNumber;
+import org.bouncycastle.asn1.x509.Extension;
 import org.junit.jupiter.api.Test;
 
+import java.math.BigInteger;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -57,6 +63,84 @@ final class CertificateRevocationTest extends CertifiedNodeFixture {
         assertEquals("OK", send(connect(node.presenting(identity)), "orders"));
         upload(root.revoke(Instant.now(), issuing.identity()));
         assertFails("revocation", identity);
+    }
+
+    @Test
+    void aRevokedIntermediateTakesTheTrustedCasBelowItAlong() throws Exception {
+        TestAuthority root = trusted("Tiered root");
+        TestAuthority policy = root.intermediate("Policy CA");
+        TestAuthority issuing = policy.intermediate("Tiered issuer");
+        TlsIdentity identity = issuing.issue("shop");
+        trustAlone(issuing);
+        assertEquals("OK", send(connect(node.presenting(identity)), "orders"));
+        upload(root.revoke(Instant.now(), policy.identity()));
+        assertFails("revocation", identity);
+
+        // Nothing links a client that omits the revoked CA to the root, until that CA is added.
+        String gap = "issuer CN=Policy CA of the client CA";
+        assertContains(gap, test(TestAuthority.pem(alone(identity))).toString());
+        node.nodes.await("the alarm", () -> node.api().get("/alarms").toString().contains(gap));
+        trustAlone(policy);
+        assertFails("revocation", alone(identity));
+        node.nodes.await("its end", () -> !node.api().get("/alarms").toString().contains(gap));
+
+        assertRejected("remove CN=Tiered issuer first", () -> remove("Policy CA"));
+        remove("Tiered issuer");
+        remove("Policy CA");
+        assertFails("revocation", identity);
+    }
+
+    @Test
+    void aListOutlivesTheTrustInItsRoot() throws Exception {
+        TestAuthority root = trusted("Former root");
+        TestAuthority issuing = root.intermediate("Former issuer");
+        trustAlone(issuing);
+        upload(root.revoke(Instant.now(), issuing.identity()));
+        remove("Former root");
+        assertFails("revocation", alone(issuing.issue("shop")));
+    }
+
+    @Test
+    void theLongestPathDoesNotHideARevocationAboveIt() throws Exception {
+        TestAuthority root = trusted("Distant root");
+        TestAuthority issuing = root.intermediate("Distant issuer");
+        trustAlone(issuing);
+        upload(root.revoke(Instant.now(), issuing.identity()));
+        for (int level = 0; level < 8; level++) {
+            issuing = issuing.intermediate("Level " + level);
+        }
+        assertEquals(
+                "revocation",
+                test(TestAuthority.pem(issuing.issue("shop"))).path("failedStep").asText());
+    }
+
+    @Test
+    void theNumberOfAListCountsBeforeItsTime() throws Exception {
+        TestAuthority authority = trusted("Counting CA");
+        upload(authority.revoke(Instant.now().minusSeconds(60), numbered(256)));
+        assertRejected("older", () -> upload(authority.revoke(Instant.now(), numbered(255))));
+    }
+
+    private static List<Extension> numbered(int number) throws Exception {
+        return List.of(
+                Extension.create(
+                        Extension.cRLNumber, false, new CRLNumber(BigInteger.valueOf(number))));
+    }
+
+    private static TlsIdentity alone(TlsIdentity identity) {
+        return new TlsIdentity(identity.key(), List.of(identity.certificate()));
+    }
+
+    private static void trustAlone(TestAuthority authority) throws Exception {
+        node.api().upload(PATH + "/authorities", TestAuthority.pem(alone(authority.identity())));
+    }
+
+    private static void remove(String name) throws Exception {
+        for (JsonNode each : node.api().get(PATH).path("authorities")) {
+            if (each.path("subject").asText().equals("CN=" + name)) {
+                node.api().delete(PATH + "/authorities/" + each.path("id").asText());
+            }
+        }
     }
 
     @Test

@@ -86,9 +86,17 @@ record TestAuthority(TlsIdentity identity) {
 
     /** Returns a DER list that is valid for a day from the given time. */
     byte[] revoke(Instant issued, TlsIdentity... revoked) throws Exception {
+        return revoke(issued, List.of(), revoked);
+    }
+
+    byte[] revoke(Instant issued, List<Extension> extensions, TlsIdentity... revoked)
+            throws Exception {
         X509v2CRLBuilder builder =
                 new JcaX509v2CRLBuilder(identity.certificate(), Date.from(issued));
         builder.setNextUpdate(Date.from(issued.plus(Duration.ofDays(1))));
+        for (Extension each : extensions) {
+            builder.addExtension(each);
+        }
         for (TlsIdentity each : revoked) {
             builder.addCRLEntry(
                     each.certificate().getSerialNumber(),
