@@ -8,6 +8,7 @@ import io.waystation.management.auth.ExternalSignIn;
 import io.waystation.management.auth.IdentityProvider;
 import io.waystation.management.auth.Lockouts;
 import io.waystation.management.auth.RoleMapping;
+import io.waystation.management.outbound.Outbound;
 import io.waystation.management.state.KeyValueCache;
 import io.waystation.spi.text.Text;
 
@@ -162,10 +163,12 @@ public final class Directory implements IdentityProvider {
     private <T> T onAnyServer(DirectorySettings settings, Function<DirectoryConnection, T> work) {
         List<String> servers = new ArrayList<>(settings.servers());
         Collections.rotate(servers, -Math.max(0, servers.indexOf(preferred)));
+        Outbound outbound = Outbound.in(shared.current());
         List<Text> failures = new ArrayList<>();
         for (String server : servers) {
             try (DirectoryConnection connection =
-                    DirectoryConnection.open(server, settings, new TestReport.Builder())) {
+                    DirectoryConnection.open(
+                            server, settings, outbound, new TestReport.Builder())) {
                 preferred = server;
                 return work.apply(connection);
             } catch (ManagementException e) {

@@ -14,6 +14,8 @@ import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.TestReport;
 import io.waystation.management.audit.AuditEntry;
+import io.waystation.management.outbound.ClientTls;
+import io.waystation.management.outbound.Outbound;
 import io.waystation.spi.text.Text;
 
 import java.util.List;
@@ -45,10 +47,12 @@ final class DirectoryConnection implements AutoCloseable {
     private final VerifyingSockets sockets;
     private final LDAPConnection connection;
 
-    private DirectoryConnection(DirectoryServer server, DirectorySettings settings) {
+    private DirectoryConnection(
+            DirectoryServer server, DirectorySettings settings, Outbound outbound) {
         this.server = server;
         this.settings = settings;
-        sockets = VerifyingSockets.trusting(settings.caCertificate(), settings.timeoutMs());
+        sockets =
+                new VerifyingSockets(outbound.tls(settings.caCertificate()), settings.timeoutMs());
         LDAPConnectionOptions options = new LDAPConnectionOptions();
         options.setConnectTimeoutMillis(settings.timeoutMs());
         options.setResponseTimeoutMillis(settings.timeoutMs());
@@ -61,8 +65,9 @@ final class DirectoryConnection implements AutoCloseable {
 
     /** Connects, negotiates TLS and binds, and records each of these steps. */
     static DirectoryConnection open(
-            String url, DirectorySettings settings, TestReport.Builder report) {
-        DirectoryConnection opened = new DirectoryConnection(DirectoryServer.parse(url), settings);
+            String url, DirectorySettings settings, Outbound outbound, TestReport.Builder report) {
+        DirectoryConnection opened =
+                new DirectoryConnection(DirectoryServer.parse(url), settings, outbound);
         try {
             opened.connect(report);
             Text unused = report.step("bind", opened::bindAsService, account -> account);
@@ -202,8 +207,8 @@ final class DirectoryConnection implements AutoCloseable {
     }
 
     private static ManagementException failed(Text what, LDAPException cause) {
-        return new ManagementException(
-                Reason.FAILED, Text.concat(what, ": ", describe(cause)), cause);
+        Text why = ClientTls.refusal(cause).orElseGet(() -> Text.plain(describe(cause)));
+        return new ManagementException(Reason.FAILED, Text.concat(what, ": ", why), cause);
     }
 
     /** Returns the innermost reason, because the library's own messages repeat the whole chain. */

@@ -5,6 +5,7 @@ import com.unboundid.ldap.sdk.Filter;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.TestReport;
 import io.waystation.management.auth.Grant;
+import io.waystation.management.outbound.Outbound;
 
 import java.util.List;
 
@@ -13,11 +14,13 @@ final class DirectoryProbe {
     private static final Filter ANY = Filter.createPresenceFilter("objectClass");
 
     private final DirectorySettings settings;
+    private final Outbound outbound;
     private final TestReport.Builder report = new TestReport.Builder();
     private boolean isUserPending;
 
-    DirectoryProbe(DirectorySettings settings) {
+    DirectoryProbe(DirectorySettings settings, Outbound outbound) {
         this.settings = settings;
+        this.outbound = outbound;
     }
 
     /**
@@ -36,7 +39,8 @@ final class DirectoryProbe {
     }
 
     private void test(String server, String name, String password) {
-        try (DirectoryConnection connection = DirectoryConnection.open(server, settings, report)) {
+        try (DirectoryConnection connection =
+                DirectoryConnection.open(server, settings, outbound, report)) {
             requireEntries(connection, "user-base", List.of(settings.userBase()));
             requireEntries(connection, "group-base", List.of(settings.groupBase()));
             requireEntries(connection, "mapped-groups", settings.roles().groups());

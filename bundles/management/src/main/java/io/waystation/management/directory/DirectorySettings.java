@@ -14,7 +14,8 @@ import java.util.List;
  * stored document. Immutable.
  *
  * @param servers {@code ldaps://} URLs, or {@code ldap://} URLs for StartTLS
- * @param caCertificate the trusted CAs in PEM format; empty for those of the Java runtime
+ * @param caCertificate the trusted CAs in PEM format; empty for those of the company and the Java
+ *     runtime
  * @param bindDn the account that searches the directory; empty to search anonymously
  * @param bindPassword its password; {@link #HIDDEN} stands for the stored one
  * @param userAttribute the attribute that holds the user name; empty for the kind's default

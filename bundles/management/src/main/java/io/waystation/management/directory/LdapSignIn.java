@@ -11,6 +11,7 @@ import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Role;
 import io.waystation.management.TestReport;
+import io.waystation.management.outbound.Outbound;
 import io.waystation.management.state.KeyValueCache;
 import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.cluster.FeatureLevel;
@@ -131,7 +132,9 @@ public final class LdapSignIn {
         return context.apply(
                 TEST_LDAP,
                 new Change(name, "", settings == null ? "" : describe(settings)),
-                () -> new DirectoryProbe(toTest(settings)).run(Directory.userName(name), password));
+                () ->
+                        new DirectoryProbe(toTest(settings), Outbound.in(shared.current()))
+                                .run(Directory.userName(name), password));
     }
 
     private DirectorySettings toTest(@Nullable DirectorySettings given) {

@@ -6,10 +6,13 @@ import com.unboundid.ldap.sdk.LDAPException;
 
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.outbound.Outbound;
 
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+
+import javax.net.ssl.SSLContext;
 
 /** Validates {@link DirectorySettings} without contacting a server. Stateless. */
 final class SettingsCheck {
@@ -34,8 +37,7 @@ final class SettingsCheck {
             DirectorySettings requested, Optional<DirectorySettings> stored) {
         checkSizes(requested);
         requested.servers().forEach(DirectoryServer::parse);
-        VerifyingSockets unused =
-                VerifyingSockets.trusting(requested.caCertificate(), requested.timeoutMs());
+        SSLContext unusedIfReadable = Outbound.NONE.tls(requested.caCertificate());
         checkSearch(requested);
         checkGroups(requested);
         DirectorySettings settings = requested.withBindPassword(bindPassword(requested, stored));

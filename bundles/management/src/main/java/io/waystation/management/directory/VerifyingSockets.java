@@ -1,12 +1,10 @@
 package io.waystation.management.directory;
 
-import io.waystation.management.ManagementException;
-import io.waystation.management.outbound.Outbound;
-
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
@@ -19,19 +17,9 @@ final class VerifyingSockets extends SSLSocketFactory {
     private final SSLSocketFactory sockets;
     private final int timeoutMs;
 
-    private VerifyingSockets(SSLSocketFactory sockets, int timeoutMs) {
+    VerifyingSockets(SSLContext tls, int timeoutMs) {
         this.timeoutMs = timeoutMs;
-        this.sockets = sockets;
-    }
-
-    /**
-     * Creates the factory.
-     *
-     * @param pem the trusted CAs; empty for those of the Java runtime
-     * @throws ManagementException INVALID if the text holds no readable certificate
-     */
-    static VerifyingSockets trusting(String pem, int timeoutMs) {
-        return new VerifyingSockets(Outbound.NONE.tls(pem).getSocketFactory(), timeoutMs);
+        sockets = tls.getSocketFactory();
     }
 
     private Socket verifying(Socket socket) throws IOException {

@@ -26,6 +26,7 @@ import io.waystation.management.auth.ExternalIdentity;
 import io.waystation.management.auth.Grant;
 import io.waystation.management.oidc.OidcException.Kind;
 import io.waystation.management.oidc.SignInAttempts.Attempt;
+import io.waystation.management.outbound.Outbound;
 import io.waystation.spi.text.Text;
 
 import org.jspecify.annotations.Nullable;
@@ -55,8 +56,9 @@ record OidcClient(
      */
     record Groups(List<String> names, boolean hasOverage) {}
 
-    static OidcClient of(OidcSettings settings, InstantSource clock) {
-        ProviderHttp http = new ProviderHttp(settings.tls(), ProviderHttp.TIMEOUT);
+    static OidcClient of(OidcSettings settings, Outbound outbound, InstantSource clock) {
+        ProviderHttp http =
+                new ProviderHttp(outbound, settings.caCertificates(), ProviderHttp.TIMEOUT);
         Discovery discovery = new Discovery(settings.issuer(), http, clock);
         return new OidcClient(
                 settings, http, discovery, new TokenVerifier(settings, discovery, clock));

@@ -10,6 +10,7 @@ import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Role;
 import io.waystation.management.TestReport;
+import io.waystation.management.outbound.Outbound;
 import io.waystation.management.state.KeyValueCache;
 import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.cluster.FeatureLevel;
@@ -153,7 +154,8 @@ public final class OidcConfiguration {
                                     ? saved()
                                     : StoredOidc.withSavedSecret(shared.current(), settings);
                     tested.validate();
-                    return new ProviderProbe(tested, InstantSource.system())
+                    return new ProviderProbe(
+                                    tested, Outbound.in(shared.current()), InstantSource.system())
                             .run(redirectUriOr(redirectUri), accessToken.strip());
                 });
     }

@@ -30,7 +30,8 @@ import javax.net.ssl.SSLContext;
  * @param rolesClaim the path of the claim with the user's groups or roles
  * @param audience the audience of access tokens for the API; empty to accept none
  * @param tokenAgeMinutesMax the age from which an access token is refused, even before it expires
- * @param caCertificates the CAs of the provider's certificate as PEM; empty for the public ones
+ * @param caCertificates the CAs of the provider's certificate as PEM; empty for the company's and
+ *     the public ones
  */
 public record OidcSettings(
         @Default("true") boolean enabled,
@@ -183,7 +184,7 @@ public record OidcSettings(
                                 "The provider's CA must be given as PEM certificates, without a"
                                         + " private key")
                         .at("caCertificates"));
-        SSLContext unusedIfReadable = tls();
+        SSLContext unusedIfReadable = Outbound.NONE.tls(caCertificates);
     }
 
     private static boolean isShortLine(String text) {
@@ -205,11 +206,6 @@ public record OidcSettings(
         if (!isValid) {
             throw new ManagementException(Reason.INVALID, message);
         }
-    }
-
-    /** Returns the TLS context for requests to the provider. */
-    SSLContext tls() {
-        return Outbound.NONE.tls(caCertificates);
     }
 
     /** Returns the issuer if it is valid, because an invalid one may contain a password. */

@@ -7,6 +7,7 @@ import io.waystation.management.auth.IdentityProvider;
 import io.waystation.management.auth.RoleMapping;
 import io.waystation.management.oidc.OidcException.Kind;
 import io.waystation.management.oidc.SignInAttempts.Attempt;
+import io.waystation.management.outbound.Outbound;
 import io.waystation.spi.text.Text;
 
 import org.jspecify.annotations.Nullable;
@@ -163,12 +164,18 @@ public final class OpenIdConnect implements IdentityProvider {
 
     private Optional<OidcClient> load(KeyValues current, Optional<OidcClient> before) {
         try {
+            Outbound outbound = Outbound.in(current);
+            Optional<OidcClient> reusable =
+                    before.filter(client -> client.http().outbound().equals(outbound));
             return StoredOidc.read(current)
                     .filter(OidcSettings::enabled)
                     .map(
                             settings ->
-                                    before.filter(client -> client.settings().equals(settings))
-                                            .orElseGet(() -> OidcClient.of(settings, clock)));
+                                    reusable.filter(client -> client.settings().equals(settings))
+                                            .orElseGet(
+                                                    () ->
+                                                            OidcClient.of(
+                                                                    settings, outbound, clock)));
         } catch (ManagementException e) {
             // The sign-in page must still open for local users.
             LOG.error("OpenID Connect is off until it is configured again: {}", e.getMessage());

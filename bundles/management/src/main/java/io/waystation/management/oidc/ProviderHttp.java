@@ -3,37 +3,40 @@ package io.waystation.management.oidc;
 import com.nimbusds.oauth2.sdk.http.HTTPRequest;
 import com.nimbusds.oauth2.sdk.http.HTTPResponse;
 
+import io.waystation.management.ManagementException;
 import io.waystation.management.Rejection;
 import io.waystation.management.oidc.OidcException.Kind;
+import io.waystation.management.outbound.ClientTls;
+import io.waystation.management.outbound.Outbound;
+import io.waystation.management.outbound.OutboundHttp;
 import io.waystation.spi.text.Text;
 
 import org.jspecify.annotations.Nullable;
 
+import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.net.http.HttpTimeoutException;
 import java.nio.channels.UnresolvedAddressException;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 
 /**
  * Sends requests to the provider. The SDK's own client limits neither the size of a response nor
- * the total time, so this class uses the JDK's. It follows no redirects. Thread-safe; blocks.
+ * the total time, so this class uses {@link OutboundHttp}. It follows no redirects. Thread-safe;
+ * blocks.
  *
+ * @param authorities the provider's own CAs as PEM; may be empty
  * @param timeout the limit of one whole exchange
  */
-record ProviderHttp(SSLContext tls, Duration timeout) {
+record ProviderHttp(Outbound outbound, String authorities, Duration timeout) {
     static final Duration TIMEOUT = Duration.ofSeconds(10);
     static final int RESPONSE_BYTES_MAX = 512 << 10;
 
@@ -77,26 +80,20 @@ record ProviderHttp(SSLContext tls, Duration timeout) {
     HTTPResponse send(HTTPRequest request) {
         URI uri = request.getURI();
         // Requests are rare, so no client and no thread is kept between them.
-        HttpClient client =
-                HttpClient.newBuilder()
-                        .sslContext(tls)
-                        .version(HttpClient.Version.HTTP_1_1)
-                        .build();
-        try {
+        try (OutboundHttp client = outbound.http(authorities)) {
             return convert(
-                    client.sendAsync(
-                                    convert(request),
-                                    BodyHandlers.limiting(
-                                            BodyHandlers.ofString(), RESPONSE_BYTES_MAX))
-                            .get(timeout.toMillis(), TimeUnit.MILLISECONDS));
-        } catch (ExecutionException e) {
-            throw failure(uri.getAuthority(), Objects.requireNonNullElse(e.getCause(), e));
+                    client.send(
+                            convert(request),
+                            BodyHandlers.limiting(BodyHandlers.ofString(), RESPONSE_BYTES_MAX),
+                            timeout));
+        } catch (ManagementException e) {
+            throw new OidcException(Kind.UNAVAILABLE, e.text(), e);
         } catch (IllegalArgumentException e) {
             // Omit the cause, which may quote a header with a token.
             throw new OidcException(
                     Kind.UNAVAILABLE,
                     Text.of("OIDC_REQUEST_INVALID", "Invalid request to {0}", uri.getAuthority()));
-        } catch (TimeoutException e) {
+        } catch (HttpTimeoutException e) {
             throw new OidcException(
                     Kind.UNAVAILABLE,
                     Text.of(
@@ -105,11 +102,11 @@ record ProviderHttp(SSLContext tls, Duration timeout) {
                             uri.getAuthority(),
                             timeout.toSeconds()),
                     e);
+        } catch (IOException e) {
+            throw failure(uri.getAuthority(), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new OidcException(Kind.UNAVAILABLE, Rejection.SHUTTING_DOWN.text(), e);
-        } finally {
-            client.shutdownNow();
         }
     }
 
@@ -122,7 +119,7 @@ record ProviderHttp(SSLContext tls, Duration timeout) {
                                     "The TLS handshake with {0} failed; check the CA certificate"
                                             + " and the host name ({1})",
                                     server,
-                                    Text.of(e));
+                                    ClientTls.refusal(e).orElse(Text.of(e)));
                     case ConnectException e
                             when e.getCause() instanceof UnresolvedAddressException ->
                             Text.of("OIDC_HOST_UNKNOWN", "The host name of {0} is unknown", server);

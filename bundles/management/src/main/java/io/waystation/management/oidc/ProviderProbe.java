@@ -18,6 +18,7 @@ import io.waystation.management.TestReport;
 import io.waystation.management.auth.ExternalIdentity;
 import io.waystation.management.oidc.OidcException.Kind;
 import io.waystation.management.oidc.SignInAttempts.Attempt;
+import io.waystation.management.outbound.Outbound;
 import io.waystation.spi.text.Text;
 
 import java.net.URI;
@@ -33,8 +34,8 @@ final class ProviderProbe {
     private final SignInAttempts attempts;
     private final TestReport.Builder report = new TestReport.Builder();
 
-    ProviderProbe(OidcSettings settings, InstantSource clock) {
-        client = OidcClient.of(settings, clock);
+    ProviderProbe(OidcSettings settings, Outbound outbound, InstantSource clock) {
+        client = OidcClient.of(settings, outbound, clock);
         attempts = new SignInAttempts(clock);
     }
 

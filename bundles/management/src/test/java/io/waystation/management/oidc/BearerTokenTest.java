@@ -27,6 +27,7 @@ import io.waystation.management.Role;
 import io.waystation.management.auth.ExternalIdentity;
 import io.waystation.management.auth.Grant;
 import io.waystation.management.oidc.TestProvider.Response;
+import io.waystation.management.outbound.Outbound;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -203,8 +204,7 @@ final class BearerTokenTest {
             String first = results.take().get();
             assertTrue(first.startsWith("Too many requests"), first);
 
-            ProviderHttp http =
-                    new ProviderHttp(OidcSettings.DEFAULTS.tls(), Duration.ofMillis(100));
+            ProviderHttp http = new ProviderHttp(Outbound.NONE, "", Duration.ofMillis(100));
             URI uri = URI.create(provider.issuer() + DISCOVERY);
             String timeout = assertThrows(OidcException.class, () -> http.get(uri)).getMessage();
             assertTrue(timeout.contains("did not respond"), timeout);

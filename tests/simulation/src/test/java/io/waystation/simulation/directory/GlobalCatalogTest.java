@@ -18,6 +18,7 @@ import io.waystation.management.auth.RoleMapping;
 import io.waystation.management.auth.Session;
 import io.waystation.management.directory.DirectorySettings;
 import io.waystation.management.directory.DirectorySettings.Kind;
+import io.waystation.management.outbound.OutboundRequest;
 import io.waystation.spi.tls.CertificateIssuer;
 import io.waystation.spi.tls.Pem;
 import io.waystation.spi.tls.TlsContexts;
@@ -69,13 +70,14 @@ final class GlobalCatalogTest {
             catalog.add("dn: " + domain, "objectClass: domain");
         }
         node = new SignInFixture(directory);
+        trustForCompany(Pem.of(key.chain()));
         node.ldap.save(
                 null,
                 new DirectorySettings(
                         true,
                         Kind.ACTIVE_DIRECTORY,
                         List.of("ldaps://127.0.0.1:" + catalog.getListenPort()),
-                        Pem.of(key.chain()),
+                        "",
                         "",
                         "",
                         ROOT,
@@ -125,6 +127,21 @@ final class GlobalCatalogTest {
         addLee("ann", EMEA, OPERATORS);
         addLee("bo", EMEA, VIEWERS);
         assertEquals(Reason.WRONG_SECRET, node.refusal("ann@example.test", PASSWORD));
+    }
+
+    @Test
+    void aDirectoryWithoutACaOfItsOwnNeedsOneOfTheCompany() throws Exception {
+        catalog.add("dn: " + OPERATORS, "objectClass: group");
+        catalog.add("dn: " + VIEWERS, "objectClass: group");
+        assertTrue(node.ldap.test(null, "", "").passed());
+        trustForCompany("");
+        String report = node.ldap.test(null, "", "").toString();
+        assertTrue(report.contains("Outbound connections"), report);
+        assertEquals(Reason.FAILED, node.refusal("lee", PASSWORD));
+    }
+
+    private void trustForCompany(String pem) {
+        node.outbound.change(new OutboundRequest("", "", "", "", pem));
     }
 
     private void addLee(String firstName, String domain, String group) throws Exception {

@@ -18,6 +18,9 @@ import io.waystation.management.auth.SessionRegistry;
 import io.waystation.management.directory.Directory;
 import io.waystation.management.directory.LdapSignIn;
 import io.waystation.management.metadata.NodeMetadata;
+import io.waystation.management.oidc.OidcConfiguration;
+import io.waystation.management.oidc.OpenIdConnect;
+import io.waystation.management.outbound.OutboundSettings;
 import io.waystation.management.state.KeyValueCache;
 import io.waystation.spi.cluster.ClusterFeatures;
 
@@ -39,6 +42,9 @@ final class SignInFixture implements AutoCloseable {
     final Directory directory;
     final LdapSignIn ldap;
     final LimitedRoles roles;
+    final OutboundSettings outbound;
+    final OidcConfiguration oidc;
+    final OpenIdConnect provider;
 
     SignInFixture(Path data) {
         InstantSource clock = () -> Instant.ofEpochMilli(nowMs.get());
@@ -51,10 +57,14 @@ final class SignInFixture implements AutoCloseable {
                         audit, new Accounts(shared, new Passwords(10), clock), sessions, clock);
         directory = new Directory(shared, clock);
         Session root = Session.delegated("root", Grant.of(Role.ADMINISTRATOR), "test", nowMs.get());
-        ldap = new LdapSignIn(new SessionContext(root, guard), shared, ClusterFeatures.latest());
+        SessionContext context = new SessionContext(root, guard);
+        ldap = new LdapSignIn(context, shared, ClusterFeatures.latest());
+        outbound = new OutboundSettings(context, shared, ClusterFeatures.latest());
+        oidc = new OidcConfiguration(context, shared, ClusterFeatures.latest(), List::of);
+        provider = new OpenIdConnect(shared::current, clock);
         roles =
                 new LimitedRoles(
-                        new SessionContext(root, guard),
+                        context,
                         shared,
                         ClusterFeatures.latest(),
                         new ExternalUsers(List.of(directory), guard, sessions));
