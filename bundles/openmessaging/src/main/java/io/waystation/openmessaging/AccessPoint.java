@@ -43,7 +43,7 @@ public class AccessPoint implements MessagingAccessPoint {
 
     @Override
     public OrderProducer createOrderProducer(Properties properties) {
-        return create(properties, PlainProducer::new);
+        return create(properties, OrderedProducer::new);
     }
 
     @Override

@@ -1,16 +1,12 @@
 package io.waystation.openmessaging;
 
 import io.openmessaging.api.Message;
-import io.openmessaging.api.MessageBuilder;
 import io.openmessaging.api.OnExceptionContext;
 import io.openmessaging.api.Producer;
 import io.openmessaging.api.SendCallback;
 import io.openmessaging.api.SendResult;
 import io.openmessaging.api.exception.OMSRuntimeException;
-import io.openmessaging.api.order.OrderProducer;
-import io.waystation.client.ProducerOptions;
 import io.waystation.client.SendReceipt;
-import io.waystation.client.Waystation;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -20,39 +16,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 
-/** The synchronous, asynchronous, one-way and ordered producer. Thread-safe. */
+/** The synchronous, asynchronous and one-way producer. Thread-safe. */
 @SuppressWarnings("FutureReturnValueIgnored")
-public final class PlainProducer extends Endpoint<io.waystation.client.Producer>
-        implements Producer, OrderProducer {
+public final class PlainProducer extends DirectProducer implements Producer {
     private static final Logger LOG = LoggerFactory.getLogger(Producer.class);
 
-    private final ProducerOptions options;
     private volatile @Nullable ExecutorService callbacks;
 
     PlainProducer(DriverSettings settings) {
         super(settings);
-        options = settings.producerOptions(false);
-    }
-
-    @Override
-    io.waystation.client.Producer open(Waystation client) {
-        return client.producer(options);
     }
 
     @Override
     public SendResult send(Message message) {
-        SendReceipt receipt = Errors.call(() -> running().send(messages.toSend(message)));
-        message.setMsgID(receipt.id());
-        return MessageMapping.result(new SendResult(), message.getTopic(), receipt);
-    }
-
-    @Override
-    public SendResult send(Message message, @Nullable String shardingKey) {
-        if (shardingKey == null || shardingKey.isEmpty()) {
-            throw new OMSRuntimeException("An ordered message needs a sharding key");
-        }
-        message.setShardingKey(shardingKey);
-        return send(message);
+        return sendAndWait(message);
     }
 
     @Override
@@ -132,10 +109,5 @@ public final class PlainProducer extends Endpoint<io.waystation.client.Producer>
     @Override
     public void setCallbackExecutor(ExecutorService executor) {
         callbacks = executor;
-    }
-
-    @Override
-    public <T> MessageBuilder<T> messageBuilder() {
-        return new TypedMessageBuilder<>(payloads);
     }
 }
