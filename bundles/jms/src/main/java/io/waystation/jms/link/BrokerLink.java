@@ -338,6 +338,18 @@ public final class BrokerLink {
         }
     }
 
+    /** Fails the requests that may have taken effect, because the broker cannot detect a repeat. */
+    void failTransmitted() {
+        try (Mutex.Hold hold = mutex.hold()) {
+            for (Request request : requests.removeTransmitted()) {
+                request.fail(
+                        JmsError.INTERNAL.exception(
+                                "The outcome is unknown; the broker has lost the connection's"
+                                        + " state"));
+            }
+        }
+    }
+
     private void failRequestsIfEnded() {
         WireException reason = failure;
         if (reason != null) {

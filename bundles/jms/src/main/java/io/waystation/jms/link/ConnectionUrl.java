@@ -36,6 +36,9 @@ import javax.jms.JMSSecurityException;
  */
 public final class ConnectionUrl {
 
+    /** The failover timeout of a connection that never gives up. */
+    static final long UNLIMITED = Long.MAX_VALUE;
+
     private static final String SCHEME = "waystation://";
     private static final int DEFAULT_PORT = 9876;
     private static final Pattern SERVER = Pattern.compile("([\\w.-]+|\\[[\\w:.%]+])(:\\d+)?");
@@ -63,7 +66,7 @@ public final class ConnectionUrl {
     private final int prefetch;
     private final int prefetchBytes;
     private final int connectTimeoutMs;
-    private final int failoverTimeoutMs;
+    private final long failoverTimeoutMs;
     private final ClassAllowList allowedClasses;
     private final boolean usesVendorSyntax;
     private final boolean usesTls;
@@ -87,7 +90,9 @@ public final class ConnectionUrl {
         prefetchBytes = number("prefetchBytes", 1 << 20, 1, 16 << 20);
         connectTimeoutMs = number("connectTimeoutMs", 10_000, 1, 3_600_000);
         failoverTimeoutMs =
-                number("failoverTimeoutMs", 120_000, 1, JmsProtocol.OUTCOME_RETENTION_MS);
+                "-1".equals(options.get("failoverTimeoutMs"))
+                        ? UNLIMITED
+                        : number("failoverTimeoutMs", 120_000, 1, JmsProtocol.OUTCOME_RETENTION_MS);
         allowedClasses = ClassAllowList.parse(options.getOrDefault(ClassAllowList.OPTION, ""));
         if (!options.getOrDefault("zone", "any").matches("[\\w.-]{1,127}")) {
             throw new IllegalArgumentException("zone must be a name, as in a node's node.zone");
@@ -270,7 +275,7 @@ public final class ConnectionUrl {
         return connectTimeoutMs;
     }
 
-    int failoverTimeoutMs() {
+    long failoverTimeoutMs() {
         return failoverTimeoutMs;
     }
 

@@ -38,6 +38,7 @@ public final class LinkSupervisor {
     private static final long BACKOFF_MS_MAX = 1_000;
     private static final long CLOSE_TIMEOUT_MS = 5_000;
     private static final long STOP_TIMEOUT_MS = 2_000;
+    private static final long WARNING_INTERVAL_MS = 60_000;
 
     private final BrokerLink link;
     private final ConnectionUrl url;
@@ -57,6 +58,13 @@ public final class LinkSupervisor {
     private long attempt;
     private @Nullable Long epoch;
     private boolean hasExpired;
+
+    /**
+     * Whether the broker has no record of the connection, as after a restore or a day's absence.
+     */
+    private boolean isForgotten;
+
+    private long warnedNs = System.nanoTime();
     private long outageStartNs;
     private long outageLimitMs;
     private volatile @Nullable Long closeStartNs;
@@ -212,7 +220,12 @@ public final class LinkSupervisor {
                 }
                 return handshake(connector.open(master));
             } catch (WireException e) {
-                if (!isRetriable(JmsError.of(e.responseCode()))) {
+                JmsError error = JmsError.of(e.responseCode());
+                if (error == JmsError.CONNECTION_UNKNOWN
+                        && outageLimitMs == ConnectionUrl.UNLIMITED) {
+                    isForgotten = true;
+                    link.failTransmitted();
+                } else if (!isRetriable(error)) {
                     throw e;
                 }
                 isMasterKnown = false;
@@ -244,7 +257,7 @@ public final class LinkSupervisor {
                     link.progress()
                             .with(JmsField.CONNECTION, link.id())
                             .with(JmsField.ATTEMPT, ++attempt)
-                            .with(JmsField.EPOCH, epoch)
+                            .with(JmsField.EPOCH, isForgotten ? null : epoch)
                             .with(JmsField.VENDOR_SYNTAX, needsVendorSyntax ? true : null);
             RemotingCommand connect =
                     JmsOperation.CONNECT
@@ -264,7 +277,9 @@ public final class LinkSupervisor {
                                 + " is too old for the option vendorSyntax. Upgrade all nodes, then"
                                 + " run 'waystation cluster finalize-upgrade'.");
             }
-            hasExpired |= epoch != null && !epoch.equals(response.get(JmsField.EPOCH));
+            hasExpired |=
+                    isForgotten || (epoch != null && !epoch.equals(response.get(JmsField.EPOCH)));
+            isForgotten = false;
             epoch = response.get(JmsField.EPOCH);
             if (hasExpired) {
                 link.resetProgress();
@@ -306,6 +321,14 @@ public final class LinkSupervisor {
         long outageMs = elapsedMs(outageStartNs);
         if (isOverdue()) {
             throw failure("Cannot connect to " + url + " after " + outageMs + " ms", cause);
+        }
+        if (Math.min(outageMs, elapsedMs(warnedNs)) >= WARNING_INTERVAL_MS) {
+            warnedNs = System.nanoTime();
+            LOG.warn(
+                    "Still trying to connect to {} after {} s: {}",
+                    url,
+                    outageMs / 1_000,
+                    cause.getMessage());
         }
         Thread.sleep(Math.min(BACKOFF_MS_MAX, Math.max(BACKOFF_MS_MIN, outageMs / 20)));
     }

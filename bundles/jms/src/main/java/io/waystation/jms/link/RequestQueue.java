@@ -103,6 +103,15 @@ final class RequestQueue {
         }
     }
 
+    /** Removes the requests that were sent before the last {@link #rewind}. */
+    List<Request> removeTransmitted() {
+        List<Request> sent = new ArrayList<>();
+        while (!unsent.isEmpty() && unsent.element().transmissions > 0) {
+            sent.add(unsent.remove());
+        }
+        return sent;
+    }
+
     List<Request> removeAll() {
         List<Request> all = new ArrayList<>(inFlight);
         all.addAll(unsent);

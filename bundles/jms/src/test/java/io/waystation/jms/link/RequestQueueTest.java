@@ -42,6 +42,16 @@ class RequestQueueTest {
     }
 
     @Test
+    void onlyTransmittedRequestsAreInDoubt() {
+        Request sent = add(JmsOperation.SEND);
+        sendAll();
+        Request queued = add(JmsOperation.SEND);
+        queue.rewind();
+        assertEquals(List.of(sent), queue.removeTransmitted());
+        assertEquals(List.of(queued), sendAll());
+    }
+
+    @Test
     void rewindingRepeatsRequestsInOrderButNotCredit() {
         Request send = add(JmsOperation.SEND);
         Request flow = add(JmsOperation.FLOW);
