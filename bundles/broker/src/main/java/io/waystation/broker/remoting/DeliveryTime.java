@@ -3,14 +3,18 @@ package io.waystation.broker.remoting;
 import io.waystation.broker.group.config.GroupSetup;
 import io.waystation.wire.ResponseCode;
 import io.waystation.wire.WireException;
+import io.waystation.wire.message.PropertiesWriter;
 import io.waystation.wire.message.PropertyName;
 
 import org.jspecify.annotations.Nullable;
 
+import java.nio.ByteBuffer;
+
 /**
  * Computes a message's delivery time from its properties. In order of precedence, these are a delay
  * level, a relative delay and an absolute time. The properties remain on the delivered message, so
- * a message that a consumer sends again can carry a time in the past.
+ * a message that a consumer sends again can carry a time in the past, or a relative delay that is
+ * marked as applied.
  */
 public final class DeliveryTime {
     /** The delivery time that means immediate delivery. */
@@ -41,14 +45,19 @@ public final class DeliveryTime {
         return atMs > nowMs ? atMs : NOW;
     }
 
+    /** Marks a relative delay as applied, with the property that RocketMQ uses. */
+    public static ByteBuffer markApplied(ByteBuffer properties, long deliverAtMs) {
+        return new PropertiesWriter()
+                .load(properties)
+                .put(PropertyName.TIMER_OUT_MS, Long.toString(deliverAtMs))
+                .view();
+    }
+
     private static long timer(PropertyScan scan, long nowMs) {
-        String seconds = scan.delaySeconds();
-        if (seconds != null) {
-            return nowMs + number(PropertyName.TIMER_DELAY_SEC, seconds, 1000);
-        }
-        String delayMs = scan.delayMs();
-        if (delayMs != null) {
-            return nowMs + number(PropertyName.TIMER_DELAY_MS, delayMs, 1);
+        if (scan.hasNewRelativeDelay()) {
+            return scan.delaySeconds() != null
+                    ? nowMs + number(PropertyName.TIMER_DELAY_SEC, scan.delaySeconds(), 1000)
+                    : nowMs + number(PropertyName.TIMER_DELAY_MS, scan.delayMs(), 1);
         }
         return scan.deliverAt() != null
                 ? number(PropertyName.TIMER_DELIVER_MS, scan.deliverAt(), 1)

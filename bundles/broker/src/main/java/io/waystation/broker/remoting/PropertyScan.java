@@ -34,6 +34,7 @@ public final class PropertyScan {
     private final Value deliverAt = new Value(PropertyName.TIMER_DELIVER_MS);
     private final Value delaySeconds = new Value(PropertyName.TIMER_DELAY_SEC);
     private final Value delayMs = new Value(PropertyName.TIMER_DELAY_MS);
+    private final Value timerOut = new Value(PropertyName.TIMER_OUT_MS);
     private final Value producerGroup = new Value(PropertyName.PRODUCER_GROUP);
     private final Value immunity = new Value(PropertyName.CHECK_IMMUNITY_SECONDS);
     private final Value replyTo = new Value(PropertyName.REPLY_TO_CLIENT);
@@ -51,6 +52,7 @@ public final class PropertyScan {
         deliverAt,
         delaySeconds,
         delayMs,
+        timerOut,
         producerGroup,
         immunity,
         replyTo
@@ -202,6 +204,11 @@ public final class PropertyScan {
     /** Returns the delivery delay in milliseconds, or null if it is absent. */
     @Nullable String delayMs() {
         return text(delayMs);
+    }
+
+    /** Returns whether the message has a relative delay that no broker has applied yet. */
+    public boolean hasNewRelativeDelay() {
+        return (delaySeconds.isPresent() || delayMs.isPresent()) && !timerOut.isPresent();
     }
 
     /** Returns whether the message has any delay or delivery time property. */

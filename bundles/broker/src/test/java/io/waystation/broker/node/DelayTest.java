@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -75,6 +76,25 @@ final class DelayTest {
                     Stream.of("TIMER_DELAY_SEC", "TIMER_DELAY_MS", "TIMER_DELIVER_MS")
                             .filter(name -> message.property(name) != null)
                             .count());
+        }
+    }
+
+    @Test
+    void aReceivedTimerMessageIsSentOnWithoutDelay() throws Exception {
+        assertCode(0, client.call(send("T", 0, "sec", property("TIMER_DELAY_SEC", "1"))));
+        assertCode(0, client.call(send("T", 1, "ms", property("TIMER_DELAY_MS", "900"))));
+        for (int queue = 0; queue < 2; queue++) {
+            String received =
+                    StandardCharsets.UTF_8
+                            .decode(awaitMessage(queue, 0).propertiesBytes())
+                            .toString();
+            String later =
+                    property(
+                            "TIMER_DELIVER_MS",
+                            Long.toString(System.currentTimeMillis() + 600_000));
+            assertCode(0, client.call(send("U", queue, "rescheduled", later + received)));
+            assertCode(0, client.call(send("U", queue, "copy", received)));
+            assertEquals(List.of("copy"), bodies(client.call(pull("g", "U", queue, 0))));
         }
     }
 

@@ -15,6 +15,7 @@ public final class CopyProperties {
                     PropertyName.TIMER_DELAY_SEC,
                     PropertyName.TIMER_DELAY_MS,
                     PropertyName.TIMER_DELIVER_MS,
+                    PropertyName.TIMER_OUT_MS,
                     PropertyName.TRANSACTION_PREPARED);
 
     private CopyProperties() {}

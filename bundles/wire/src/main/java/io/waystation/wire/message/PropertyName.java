@@ -36,6 +36,7 @@ public final class PropertyName {
     public static final String TIMER_DELIVER_MS = "TIMER_DELIVER_MS";
     public static final String TIMER_DELAY_SEC = "TIMER_DELAY_SEC";
     public static final String TIMER_DELAY_MS = "TIMER_DELAY_MS";
+    public static final String TIMER_OUT_MS = "TIMER_OUT_MS";
     public static final String POP_CK = "POP_CK";
     public static final String FIRST_POP_TIME = "1ST_POP_TIME";
     public static final String INNER_NUM = "INNER_NUM";

@@ -187,6 +187,8 @@ public final class SendProcessor {
         if (half != null) {
             properties = committedProperties(properties, half);
             scan.scan(properties);
+        } else if (deliverAtMs != DeliveryTime.NOW && scan.hasNewRelativeDelay()) {
+            properties = DeliveryTime.markApplied(properties, deliverAtMs);
         }
         MessageDraft draft =
                 draft(request.body().nioBuffer(), properties, topic, scan)
