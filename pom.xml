@@ -94,6 +94,7 @@
     <jacoco.version>0.8.14</jacoco.version>
 
     <netty.version>4.2.22.Final</netty.version>
+    <lz4.version>1.16.0</lz4.version>
     <jackson.version>2.23.1</jackson.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>

@@ -21,7 +21,7 @@
     <dependency>
       <groupId>at.yawk.lz4</groupId>
       <artifactId>lz4-java</artifactId>
-      <version>1.16.0</version>
+      <version>${lz4.version}</version>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

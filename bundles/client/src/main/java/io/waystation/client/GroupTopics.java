@@ -259,6 +259,17 @@ public final class GroupTopics {
     }
 
     /**
+     * Makes a group's unacknowledged POP messages in a queue visible. Fails with the response code
+     * {@code NO_MESSAGE} if there are none. Waystation only.
+     */
+    public void release(String consumerGroup, String topic, int queueId) {
+        admin.update(
+                master,
+                queueRequest(WaystationRequestCode.RELEASE_DELIVERIES, consumerGroup, queueId)
+                        .add("topic", topic));
+    }
+
+    /**
      * Returns the consumer groups that have unfinished messages. Waystation only.
      *
      * @return by group: the age of the oldest such message in milliseconds, a space, and the number

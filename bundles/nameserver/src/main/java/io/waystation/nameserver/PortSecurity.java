@@ -38,6 +38,7 @@ record PortSecurity(NodeTls tls, ClientAccess access) {
                 .tls(
                         TlsOptions.dynamic(tls::isEnabled, tls::isEnforced, tls::context)
                                 .requestingCertificates(() -> certificates.serverContext(tls)))
+                .trustedProxies(access::isTrustedProxy)
                 .peerChecks(
                         (_, engine) -> certificates.check(engine)::authenticate,
                         certificates::onChange);

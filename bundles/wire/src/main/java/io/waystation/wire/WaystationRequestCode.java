@@ -51,6 +51,15 @@ public final class WaystationRequestCode {
     public static final int PROBE = 21640;
 
     /**
+     * The request that tells a master that the client in {@link #HOLDER_FIELD} is running and, with
+     * {@link #RESPONSE_FIELD}, that it has received that response.
+     */
+    public static final int KEEP_DELIVERIES = 21645;
+
+    /** The request that makes a consumer group's unacknowledged POP messages in a queue visible. */
+    public static final int RELEASE_DELIVERIES = 21646;
+
+    /**
      * The request for a text table with a replica's disk space, and with the sizes of at most
      * {@code limit} topics and JMS destinations whose names contain the field {@code name}.
      */
@@ -85,6 +94,12 @@ public final class WaystationRequestCode {
      * The header field that makes a change of the invisible time keep the delivery's receipt valid.
      */
     public static final String KEEP_RECEIPT_FIELD = "waystationKeepReceipt";
+
+    /** The header field with the number of a client for which the master renews POP deliveries. */
+    public static final String HOLDER_FIELD = "waystationHolder";
+
+    /** The header field with the number of a POP response to that client. */
+    public static final String RESPONSE_FIELD = "waystationResponse";
 
     /** The header field in which Waystation's clients name their release, for operators to see. */
     public static final String CLIENT_VERSION_FIELD = "waystationVersion";

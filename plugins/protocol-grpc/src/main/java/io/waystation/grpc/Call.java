@@ -11,6 +11,8 @@ import io.waystation.spi.protocol.ClientSession;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -51,6 +53,7 @@ final class Call<R extends com.google.protobuf.Message> {
     private long receivingSinceNs;
     private long sendingSinceNs;
     private Runnable onLost = () -> {};
+    private Runnable onReady = () -> {};
 
     Call(ServerCall<byte[], R> stream, Metadata headers, GrpcConnection connection, R prototype) {
         this.stream = stream;
@@ -216,6 +219,28 @@ final class Call<R extends com.google.protobuf.Message> {
         stream.sendMessage(response);
     }
 
+    /**
+     * Completes when the responses so far are written, or the call has ended. One may wait at a
+     * time.
+     */
+    CompletionStage<Boolean> whenReady() {
+        CompletableFuture<Boolean> ready = new CompletableFuture<>();
+        onReady =
+                () -> {
+                    if (!ready.isDone() && (isEnded || stream.isReady())) {
+                        responsesWritten();
+                        ready.complete(true);
+                    }
+                };
+        ready();
+        return ready;
+    }
+
+    /** Notes that the stream may accept more responses. */
+    void ready() {
+        onReady.run();
+    }
+
     /** Releases the charge of the responses so far. */
     void responsesWritten() {
         connection.addUnsent(-unsentBytes);
@@ -269,6 +294,7 @@ final class Call<R extends com.google.protobuf.Message> {
         if (isCancelled) {
             onLost.run();
         }
+        ready();
     }
 
     @SuppressWarnings("unchecked") // A prototype's builder builds the prototype's type.

@@ -33,12 +33,12 @@ final class ClientIdentity {
 
     private final @Nullable String clientId;
     private final @Nullable RequestSignature signature;
-    private final boolean isJava;
+    private final String language;
 
     ClientIdentity(Metadata headers) {
         clientId = headers.get(CLIENT_ID);
         signature = signature(headers.get(AUTHORIZATION), headers.get(DATE_TIME));
-        isJava = "JAVA".equals(headers.get(LANGUAGE));
+        language = Objects.toString(headers.get(LANGUAGE), "");
     }
 
     /**
@@ -78,8 +78,9 @@ final class ClientIdentity {
         return connection.session(clientId, signature);
     }
 
-    boolean isJava() {
-        return isJava;
+    /** Returns the language as the client library spells it, or an empty string. */
+    String language() {
+        return language;
     }
 
     private static Metadata.Key<String> key(String name) {

@@ -29,6 +29,9 @@ final class ClientSettings {
     /** A producer pauses only after TOO_MANY_REQUESTS, and keeps its own number of attempts. */
     private static final ExponentialBackoff SEND_BACKOFF = exponential(100, 2_000, 4);
 
+    /** For producers that state no number. Python's would adopt the 0. */
+    private static final int SEND_ATTEMPTS = 3;
+
     private ClientSettings() {}
 
     static CompletionStage<Settings> of(ClientSession session, Settings requested) {
@@ -50,7 +53,11 @@ final class ClientSettings {
         settings.getPublishingBuilder()
                 .setMaxBodySize(session.producer().bodyBytesMax())
                 .setValidateMessageType(true);
-        settings.getBackoffPolicyBuilder().setExponentialBackoff(SEND_BACKOFF);
+        RetryPolicy.Builder retry =
+                settings.getBackoffPolicyBuilder().setExponentialBackoff(SEND_BACKOFF);
+        if (retry.getMaxAttempts() < 1) {
+            retry.setMaxAttempts(SEND_ATTEMPTS);
+        }
         return settings.build();
     }
 

@@ -3,18 +3,13 @@ package io.waystation.grpc;
 import apache.rocketmq.v2.DeadLetterQueue;
 import apache.rocketmq.v2.Digest;
 import apache.rocketmq.v2.DigestType;
-import apache.rocketmq.v2.Encoding;
 import apache.rocketmq.v2.Message;
 import apache.rocketmq.v2.MessageType;
 import apache.rocketmq.v2.Resource;
 import apache.rocketmq.v2.SystemProperties;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
-
 import io.waystation.spi.protocol.topic.TopicDelivery;
 import io.waystation.spi.protocol.topic.TopicMessage;
-import io.waystation.spi.protocol.topic.TopicMessage.Compression;
 import io.waystation.spi.protocol.topic.TransactionCheck;
 
 import java.security.MessageDigest;
@@ -23,11 +18,11 @@ import java.util.HexFormat;
 
 /** Converts stored messages for one client. Not thread-safe. */
 final class MessageEncoder {
-    private final boolean isJava;
+    private final String language;
     private final MessageDigest md5;
 
     MessageEncoder(ClientIdentity client) {
-        isJava = client.isJava();
+        language = client.language();
         try {
             md5 = MessageDigest.getInstance("MD5");
         } catch (NoSuchAlgorithmException e) {
@@ -86,25 +81,26 @@ final class MessageEncoder {
         if (message.deliverAtMs() != 0) {
             system.setDeliveryTimestamp(Times.timestamp(message.deliverAtMs()));
         }
-        ByteString body = UnsafeByteOperations.unsafeWrap(message.body());
-        // The protocol calls every compression GZIP. Only Java's client detects the actual format.
-        if (message.compression() == Compression.ZLIB && !isJava) {
-            body = Gzip.fromZlib(body);
-        }
-        system.setBodyEncoding(
-                message.compression() == Compression.NONE ? Encoding.IDENTITY : Encoding.GZIP);
-        // The clients disagree on how a CRC32 is written, but not on MD5.
-        md5.update(body.asReadOnlyByteBuffer());
-        system.setBodyDigest(
-                Digest.newBuilder()
-                        .setType(DigestType.MD5)
-                        .setChecksum(HexFormat.of().withUpperCase().formatHex(md5.digest())));
+        Body body = Body.of(message, language);
+        system.setBodyEncoding(body.encoding())
+                .setBodyDigest(
+                        Digest.newBuilder().setType(DigestType.MD5).setChecksum(checksum(body)));
         return Message.newBuilder()
                 .setTopic(topic)
                 .setSystemProperties(system)
                 .putAllUserProperties(message.properties())
-                .setBody(body)
+                .setBody(body.bytes())
                 .build();
+    }
+
+    /** The clients disagree on how a CRC32 is written, but not on MD5. */
+    private String checksum(Body body) {
+        if (!body.isReadable()) {
+            // A mismatch makes clients reject the message. C++'s would pass on an empty body.
+            return "the body cannot be decompressed";
+        }
+        md5.update(body.bytes().asReadOnlyByteBuffer());
+        return HexFormat.of().withUpperCase().formatHex(md5.digest());
     }
 
     private static MessageType type(TopicMessage message) {

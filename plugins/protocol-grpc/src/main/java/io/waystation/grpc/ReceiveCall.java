@@ -11,8 +11,10 @@ import apache.rocketmq.v2.Resource;
 import io.waystation.spi.protocol.topic.ReceiveRequest;
 import io.waystation.spi.protocol.topic.TopicConsumer;
 import io.waystation.spi.protocol.topic.TopicDelivery;
+import io.waystation.spi.protocol.topic.TopicMessage.Compression;
 
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Serves a receive, whose response is a stream of a status, the messages and a time. */
@@ -35,7 +37,7 @@ final class ReceiveCall {
         TopicConsumer consumer = call.session().consumer(request.getGroup().getName());
         Resource topic = request.getMessageQueue().getTopic();
         return consumer.receive(convert(call, request))
-                .thenApply(deliveries -> deliver(call, consumer, topic, deliveries));
+                .thenCompose(deliveries -> deliver(call, consumer, topic, deliveries));
     }
 
     private static ReceiveRequest convert(Call<?> call, ReceiveMessageRequest request) {
@@ -85,13 +87,13 @@ final class ReceiveCall {
         return Math.clamp(call.remainingMs(Long.MAX_VALUE) - DEADLINE_MARGIN_MS, 0, wantedMs);
     }
 
-    private static ReceiveMessageResponse deliver(
+    private static CompletionStage<ReceiveMessageResponse> deliver(
             Call<ReceiveMessageResponse> call,
             TopicConsumer consumer,
             Resource topic,
             List<TopicDelivery> deliveries) {
         if (deliveries.isEmpty()) {
-            return EMPTY;
+            return CompletableFuture.completedFuture(EMPTY);
         }
         // Messages that do not reach the client must not stay invisible, or be renewed for hours.
         List<String> receipts = deliveries.stream().map(TopicDelivery::receipt).toList();
@@ -99,19 +101,37 @@ final class ReceiveCall {
                 () -> receipts.forEach(receipt -> consumer.release(topic.getName(), receipt));
         if (call.isEnded() || call.remainingMs(Long.MAX_VALUE) <= 0) {
             release.run();
-            return EMPTY;
+            return CompletableFuture.completedFuture(EMPTY);
         }
         call.onLost(release);
         call.send(FOUND);
         MessageEncoder encoder = new MessageEncoder(call.identity());
+        long storedBytes =
+                deliveries.stream().mapToLong(each -> each.message().body().remaining()).sum();
+        call.connection().addUnsent(storedBytes);
+        CompletionStage<?> sent = CompletableFuture.completedFuture(true);
         for (TopicDelivery delivery : deliveries) {
-            call.send(
-                    ReceiveMessageResponse.newBuilder()
-                            .setMessage(encoder.encode(topic, delivery))
-                            .build());
+            if (delivery.message().compression() != Compression.NONE) {
+                // A body can expand a thousandfold, so only one at a time is converted.
+                sent = sent.thenCompose(_ -> call.whenReady());
+            }
+            sent =
+                    sent.thenRun(
+                            () -> {
+                                if (!call.isEnded()) {
+                                    call.send(
+                                            ReceiveMessageResponse.newBuilder()
+                                                    .setMessage(encoder.encode(topic, delivery))
+                                                    .build());
+                                }
+                            });
         }
-        return ReceiveMessageResponse.newBuilder()
-                .setDeliveryTimestamp(Times.timestamp(System.currentTimeMillis()))
-                .build();
+        return sent.whenComplete((_, _) -> call.connection().addUnsent(-storedBytes))
+                .thenApply(
+                        _ ->
+                                ReceiveMessageResponse.newBuilder()
+                                        .setDeliveryTimestamp(
+                                                Times.timestamp(System.currentTimeMillis()))
+                                        .build());
     }
 }

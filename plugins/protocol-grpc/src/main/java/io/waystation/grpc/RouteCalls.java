@@ -15,6 +15,7 @@ import apache.rocketmq.v2.Resource;
 
 import io.waystation.spi.protocol.ClientSession;
 import io.waystation.spi.protocol.topic.ReceiveRequest;
+import io.waystation.spi.protocol.topic.TopicConsumer;
 import io.waystation.spi.protocol.topic.TopicQueues;
 
 import java.util.List;
@@ -60,14 +61,19 @@ final class RouteCalls {
                         });
     }
 
-    /** Gives every consumer all queues: POP shares them among the members of a group. */
+    /**
+     * Gives every consumer all queues: POP shares them among the members of a group. A push
+     * consumer calls this periodically even while its buffer is full and, unlike in a heartbeat,
+     * names its topic. So this call keeps its messages.
+     */
     static CompletionStage<QueryAssignmentResponse> assignments(
             Call<?> call, QueryAssignmentRequest request) {
         check(request.getEndpoints());
         String topic = request.getTopic().getName();
         ClientSession session = call.session();
-        return session.consumer(request.getGroup().getName())
-                .policy(topic, call.timeoutMs())
+        TopicConsumer consumer = session.consumer(request.getGroup().getName());
+        return consumer.keepAlive(topic)
+                .thenCompose(_ -> consumer.policy(topic, call.timeoutMs()))
                 .thenCombine(
                         session.route(topic, call.timeoutMs()),
                         (policy, groups) -> assign(request, policy.isOrdered(), groups));

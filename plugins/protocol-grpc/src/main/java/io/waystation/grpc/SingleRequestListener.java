@@ -65,6 +65,11 @@ final class SingleRequestListener<R extends com.google.protobuf.Message>
     }
 
     @Override
+    public void onReady() {
+        call.ready();
+    }
+
+    @Override
     public void onComplete() {
         call.release(false);
     }

@@ -86,6 +86,10 @@ final class ConsoleNode implements AutoCloseable {
         return server.nameServer();
     }
 
+    String broker() {
+        return server.brokerAddress();
+    }
+
     String brokerGroup() {
         return server.brokerName();
     }

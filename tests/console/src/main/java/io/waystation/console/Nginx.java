@@ -2,9 +2,8 @@ package io.waystation.console;
 
 import io.waystation.drill.cluster.FreePorts;
 import io.waystation.system.server.Locations;
+import io.waystation.system.server.NginxProcess;
 import io.waystation.system.server.Prerequisites;
-
-import org.awaitility.Awaitility;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -25,37 +24,19 @@ import javax.net.ssl.TrustManagerFactory;
  * docs/reverse-proxy.md}, and one with nothing but {@code proxy_pass}.
  */
 final class Nginx implements AutoCloseable {
-    private static final Path PROGRAM = Path.of("/usr/sbin/nginx");
+
     private static final Path OPENSSL = Path.of("/usr/bin/openssl");
-    private static final String CONFIGURATION =
-            """
-            daemon off;
-            master_process off;
-            pid nginx.pid;
-            events {}
-            http {
-                access_log access.log;
-                client_body_temp_path body;
-                proxy_temp_path proxy;
-                fastcgi_temp_path fastcgi;
-                uwsgi_temp_path uwsgi;
-                scgi_temp_path scgi;
-                %s
-                server {
-                    listen 127.0.0.1:%d;
-                    location / { proxy_pass http://%s; }
-                }
-            }
-            """;
+    private static final String BARE_SERVER =
+            "server { listen 127.0.0.1:%d; location / { proxy_pass http://%s; } }";
 
     private final int port = FreePorts.allocate(2);
     private final Path directory;
-    private final Process process;
+    private final NginxProcess process;
 
     static void assumeInstalled() {
+        NginxProcess.assumeInstalled();
         Prerequisites.require(
-                Files.isExecutable(PROGRAM) && Files.isExecutable(OPENSSL),
-                "nginx and openssl are needed (apt-get install nginx-light openssl)");
+                Files.isExecutable(OPENSSL), "openssl is needed (apt-get install openssl)");
     }
 
     /**
@@ -71,18 +52,9 @@ final class Nginx implements AutoCloseable {
         if (run((OPENSSL + request).split(" ")).waitFor() != 0) {
             throw new IOException(output());
         }
-        Files.writeString(
-                directory.resolve("nginx.conf"),
-                CONFIGURATION.formatted(example(console), port + 1, console));
         process =
-                run(PROGRAM.toString(), "-p", directory + "/", "-c", "nginx.conf", "-e", "stderr");
-        // nginx writes this file after it has opened its ports.
-        Awaitility.await("nginx")
-                .atMost(ConsoleCluster.TIMEOUT)
-                .until(() -> !process.isAlive() || Files.exists(directory.resolve("nginx.pid")));
-        if (!process.isAlive()) {
-            throw new IOException(output());
-        }
+                new NginxProcess(
+                        directory, example(console) + BARE_SERVER.formatted(port + 1, console));
     }
 
     /** Returns the manual's example with only its ports and its directory replaced. */
@@ -159,6 +131,6 @@ final class Nginx implements AutoCloseable {
 
     @Override
     public void close() {
-        process.destroyForcibly().onExit().join();
+        process.close();
     }
 }

@@ -5,6 +5,7 @@ import io.waystation.spi.access.ClientRights;
 import io.waystation.spi.access.Permission;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
+import io.waystation.wire.WaystationRequestCode;
 import io.waystation.wire.body.BatchAck;
 import io.waystation.wire.body.ConsumerData;
 import io.waystation.wire.body.HeartbeatData;
@@ -68,6 +69,7 @@ final class RequestPermissions {
                     checkRead(user, request.requiredText("topic"));
             case RequestCode.ACK_MESSAGE,
                     RequestCode.CHANGE_MESSAGE_INVISIBLETIME,
+                    WaystationRequestCode.KEEP_DELIVERIES,
                     RequestCode.GET_CONSUMER_LIST_BY_GROUP ->
                     checkGroup(user, request.requiredText("consumerGroup"));
             case RequestCode.BATCH_ACK_MESSAGE ->

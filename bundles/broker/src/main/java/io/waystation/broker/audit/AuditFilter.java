@@ -140,6 +140,7 @@ public final class AuditFilter implements RequestHandler {
                             : "REDELIVER_DEAD_LETTERS";
             case WaystationRequestCode.MARK_DEAD_LETTERS -> "MARK_DEAD_LETTERS";
             case WaystationRequestCode.SKIP_MESSAGE -> "SKIP_MESSAGE";
+            case WaystationRequestCode.RELEASE_DELIVERIES -> "RELEASE_MESSAGES";
             case WaystationRequestCode.CONTROL_RETENTION ->
                     switch (request.optionalText("action", "")) {
                         case "status", "policies", "previewPolicy", "previewPurge" -> null;

@@ -244,7 +244,8 @@ public final class GroupEngine {
                                 clock,
                                 environment.random(),
                                 commands,
-                                listeners.pops()::onPopExpired));
+                                listeners.pops()::onPopExpired,
+                                isEverySiteAtLevel4));
         deadLetters =
                 new DeadLetterLog(store, overlay, pipeline, offsets, isEverySiteAtLevel4, commands);
         skips =

@@ -186,6 +186,8 @@ final class BrokerRequests implements RequestHandler {
             case RequestCode.ACK_MESSAGE -> pops.acknowledge(channel, request);
             case RequestCode.BATCH_ACK_MESSAGE -> pops.acknowledgeBatch(channel, request);
             case RequestCode.CHANGE_MESSAGE_INVISIBLETIME -> pops.changeInvisible(channel, request);
+            case WaystationRequestCode.KEEP_DELIVERIES -> pops.keep(channel, request);
+            case WaystationRequestCode.RELEASE_DELIVERIES -> pops.release(channel, request);
             case RequestCode.QUERY_ASSIGNMENT -> assignments.query(channel, request);
             case RequestCode.SET_MESSAGE_REQUEST_MODE -> assignments.setMode(channel, request);
             default -> dispatchConfiguration(channel, request);

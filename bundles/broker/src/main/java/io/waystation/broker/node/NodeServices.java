@@ -81,6 +81,7 @@ public record NodeServices(
                 .tls(
                         TlsOptions.dynamic(tls::isEnabled, tls::isEnforced, tls::context)
                                 .requestingCertificates(() -> certificates.serverContext(tls)))
+                .trustedProxies(access::isTrustedProxy)
                 .peerChecks(
                         (channel, engine) -> {
                             CertificateCheck check = certificates.check(engine);

@@ -95,8 +95,15 @@ final class PluginConnection extends ChannelDuplexHandler implements ClientConne
         if (timer != null) {
             timer.cancel(false);
         }
+        reportWritten(true);
         caller.memory().close();
         sessions.close();
+    }
+
+    private void reportWritten(boolean isLast) {
+        if (responses.bytes() + unsent.bytes() == 0) {
+            sessions.responsesWritten(isLast);
+        }
     }
 
     /**
@@ -178,6 +185,7 @@ final class PluginConnection extends ChannelDuplexHandler implements ClientConne
                                     sessions.isEmpty() ? QUIET_TICK_MS : TICK_MS,
                                     TimeUnit.MILLISECONDS);
             sessions.tick();
+            reportWritten(false);
             if (nowNs - summarizedNs >= SUMMARY_NS) {
                 summarizedNs = nowNs;
                 summary = sessions.summarize();

@@ -10,11 +10,11 @@ import io.waystation.wire.net.ConnectionMeter;
 import io.waystation.wire.net.IoThreads;
 import io.waystation.wire.net.LogLimiter;
 import io.waystation.wire.net.MemoryShare;
+import io.waystation.wire.net.ProxyHeader;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -72,7 +72,7 @@ final class PluginServer {
         Caller caller =
                 new Caller(
                         loop,
-                        (InetSocketAddress) channel.remoteAddress(),
+                        channel,
                         new MemoryShare(setup.budget()),
                         counts,
                         new ConnectionMeter());
@@ -81,6 +81,7 @@ final class PluginServer {
         channel.config().setOption(ChannelOption.TCP_NODELAY, true);
         channel.pipeline()
                 .addLast(
+                        new ProxyHeader(setup.node().access()::isTrustedProxy),
                         new Handshake(setup.tls(), plugin.applicationProtocols(), connection),
                         connection);
         connections.add(connection);

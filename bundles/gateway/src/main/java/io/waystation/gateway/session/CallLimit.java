@@ -7,6 +7,7 @@ import io.waystation.spi.protocol.ProtocolException.Reason;
 final class CallLimit {
     private final int max;
     private int count;
+    private boolean haveOverlapped;
 
     CallLimit(int max) {
         this.max = max;
@@ -17,7 +18,13 @@ final class CallLimit {
             throw new ProtocolException(
                     Reason.BUSY, max + " calls are in progress on this connection");
         }
+        haveOverlapped |= count > 0;
         count++;
+    }
+
+    /** Returns whether two calls have ever been in progress at once. */
+    boolean haveOverlapped() {
+        return haveOverlapped;
     }
 
     void release() {

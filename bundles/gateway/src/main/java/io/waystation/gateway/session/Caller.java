@@ -1,8 +1,10 @@
 package io.waystation.gateway.session;
 
+import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.waystation.wire.net.ConnectionMeter;
 import io.waystation.wire.net.MemoryShare;
+import io.waystation.wire.net.ProxyHeader;
 
 import java.net.InetSocketAddress;
 
@@ -13,7 +15,12 @@ import java.net.InetSocketAddress;
  */
 public record Caller(
         EventLoop loop,
-        InetSocketAddress address,
+        Channel channel,
         MemoryShare memory,
         CallCounts counts,
-        ConnectionMeter meter) {}
+        ConnectionMeter meter) {
+    /** Returns the client's address, also behind a proxy. Thread-safe. */
+    public InetSocketAddress address() {
+        return ProxyHeader.clientOf(channel);
+    }
+}

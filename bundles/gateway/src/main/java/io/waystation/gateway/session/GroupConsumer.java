@@ -13,7 +13,12 @@ import java.util.concurrent.CompletionStage;
 /** A session's operations in one consumer group. Confined to its connection's thread. */
 @SuppressWarnings("FutureReturnValueIgnored")
 record GroupConsumer(
-        Session session, MasterLinks links, Receives receives, Renewals renewals, String group)
+        Session session,
+        MasterLinks links,
+        Receives receives,
+        Renewals renewals,
+        Holder holder,
+        String group)
         implements TopicConsumer {
     @Override
     public CompletionStage<GroupPolicy> policy(String topic, long timeoutMs) {
@@ -24,6 +29,17 @@ record GroupConsumer(
     @Override
     public CompletionStage<List<TopicDelivery>> receive(ReceiveRequest request) {
         return session.run("receive", () -> receives.receive(group, request));
+    }
+
+    @Override
+    public CompletionStage<Void> keepAlive(String topic) {
+        return session.run(
+                "keep_alive",
+                () -> {
+                    Failures.checkGroup(group);
+                    Failures.checkTopic(topic);
+                    return holder.keepAlive(group, topic);
+                });
     }
 
     @Override

@@ -246,8 +246,9 @@ final class MasterLink {
         opened.completeExceptionally(
                 new ProtocolException(
                         Reason.UNAVAILABLE, "the connection to the master was given up"));
-        if (channel != null) {
-            channel.close();
+        if (channel != null && !setup.caller.loop().isShuttingDown()) {
+            // Requests that are still queued, such as a last confirmation, are written first.
+            setup.caller.loop().execute(channel::close);
         }
     }
 }

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Converts between the SPI's messages and the properties and flags of stored ones. Stateless. */
@@ -22,6 +23,15 @@ final class Messages {
     private static final int ZSTD = 0x200;
     private static final int ZLIB = 0x300;
 
+    /** The protocol's properties that RocketMQ lets applications set. */
+    private static final Set<String> SETTABLE =
+            Set.of(
+                    PropertyName.CHECK_IMMUNITY_SECONDS,
+                    PropertyName.TRANSACTION_CHECK_TIMES,
+                    PropertyName.TRANSACTION_ID,
+                    PropertyName.SHARDING_KEY,
+                    PropertyName.INNER_NUM);
+
     private Messages() {}
 
     /** Validates and encodes a message's properties. */
@@ -29,14 +39,12 @@ final class Messages {
         if (message.id().isEmpty() || message.id().contains(" ")) {
             throw Failures.invalid("a message needs an id without spaces");
         }
-        if (message.keys().stream().anyMatch(key -> key.contains(" "))) {
-            throw Failures.invalid("a message key must not contain a space");
-        }
+
         PropertiesWriter writer = new PropertiesWriter();
         message.properties()
                 .forEach(
                         (name, value) -> {
-                            if (isReserved(name)) {
+                            if (PropertyName.isReserved(name) && !SETTABLE.contains(name)) {
                                 throw Failures.invalid(
                                         "the property name " + name + " is reserved");
                             }
@@ -75,8 +83,8 @@ final class Messages {
         return text.indexOf(1) >= 0 || text.indexOf(2) >= 0;
     }
 
-    private static boolean isReserved(String name) {
-        return PropertyName.isReserved(name)
+    private static boolean isHidden(String name) {
+        return (PropertyName.isReserved(name) && !name.equals(PropertyName.CHECK_IMMUNITY_SECONDS))
                 || name.equals(TRACE_CONTEXT)
                 || name.equals(START_DELIVER_TIME);
     }
@@ -104,7 +112,7 @@ final class Messages {
     /** Returns a stored message, whose body it shares, as its producer created it. */
     static TopicMessage decode(String topic, StoredMessage stored, Map<String, String> all) {
         Map<String, String> own = new LinkedHashMap<>(all);
-        own.keySet().removeIf(Messages::isReserved);
+        own.keySet().removeIf(Messages::isHidden);
         String id = all.get(PropertyName.UNIQ_KEY);
         String keys = all.getOrDefault(PropertyName.KEYS, "");
         return new TopicMessage(

@@ -45,16 +45,18 @@ final class Receives {
     private final NodeView node;
     private final MasterLinks links;
     private final Renewals renewals;
+    private final Holder holder;
     private final Map<String, KnownPolicy> policies = new HashMap<>();
     private final Set<Receive> waiting = new HashSet<>();
     private boolean isDraining;
 
     private record KnownPolicy(GroupPolicy policy, long readNs) {}
 
-    Receives(NodeView node, MasterLinks links, Renewals renewals) {
+    Receives(NodeView node, MasterLinks links, Renewals renewals, Holder holder) {
         this.node = node;
         this.links = links;
         this.renewals = renewals;
+        this.holder = holder;
     }
 
     static void checkInvisibleTime(long invisibleMs, long min) {
@@ -138,6 +140,7 @@ final class Receives {
         private final Renewals.Attempt attempt;
         private final long waitEndNs;
         private @Nullable MasterLink link;
+        private long responseId;
 
         Receive(String group, ReceiveRequest request) {
             this.group = group;
@@ -198,24 +201,32 @@ final class Receives {
         }
 
         private RemotingCommand command(GroupPolicy policy, SubscriptionData subscription) {
-            return MasterLink.request(RequestCode.POP_MESSAGE, brokerGroup)
-                    .add("consumerGroup", group)
-                    .add("topic", request.topic())
-                    .add("queueId", request.queueId())
-                    .add("maxMsgNums", request.messagesMax())
-                    .add("invisibleTime", isRenewed() ? Renewals.LEASE_MS : request.invisibleMs())
-                    .add(
-                            "pollTime",
-                            Math.max(
-                                    0,
-                                    TimeUnit.NANOSECONDS.toMillis(waitEndNs - System.nanoTime())))
-                    .add("bornTime", System.currentTimeMillis())
-                    .add("initMode", FROM_LATEST)
-                    .add("expType", subscription.expressionType())
-                    .add("exp", subscription.expression())
-                    .add("order", policy.isOrdered())
-                    .add("attemptId", request.attemptId())
-                    .add(RouteRequestHeader.ZONE_NAME, links.routes().zone());
+            RemotingCommand pop =
+                    MasterLink.request(RequestCode.POP_MESSAGE, brokerGroup)
+                            .add("consumerGroup", group)
+                            .add("topic", request.topic())
+                            .add("queueId", request.queueId())
+                            .add("maxMsgNums", request.messagesMax())
+                            .add(
+                                    "invisibleTime",
+                                    isRenewed() ? Renewals.LEASE_MS : request.invisibleMs())
+                            .add(
+                                    "pollTime",
+                                    Math.max(
+                                            0,
+                                            TimeUnit.NANOSECONDS.toMillis(
+                                                    waitEndNs - System.nanoTime())))
+                            .add("bornTime", System.currentTimeMillis())
+                            .add("initMode", FROM_LATEST)
+                            .add("expType", subscription.expressionType())
+                            .add("exp", subscription.expression())
+                            .add("order", policy.isOrdered())
+                            .add("attemptId", request.attemptId())
+                            .add(RouteRequestHeader.ZONE_NAME, links.routes().zone());
+            if (isRenewed()) {
+                responseId = holder.mark(pop, attempt, policy.isOrdered());
+            }
+            return pop;
         }
 
         private boolean isRenewed() {
@@ -263,8 +274,10 @@ final class Receives {
             } else if (result.isDone()) {
                 deliveries.forEach(delivery -> release(open(delivery)));
             } else {
-                if (isRenewed()) {
-                    renewals.add(attempt, deliveries.stream().map(this::open).toList());
+                if (isRenewed() && !deliveries.isEmpty()) {
+                    List<OpenDelivery> open = deliveries.stream().map(this::open).toList();
+                    renewals.add(attempt, open);
+                    holder.sent(responseId, attempt, open);
                 }
                 result.complete(deliveries);
                 if (link != null) {

@@ -12,7 +12,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Keeps a session's messages invisible while its client works on them. Renewal keeps the receipt,
- * so losing this state only lets the lease run out. Confined to the connection's thread.
+ * so the masters can continue it without this state; see {@link Holder}. Confined to the
+ * connection's thread.
  */
 @SuppressWarnings("FutureReturnValueIgnored")
 final class Renewals {
@@ -43,7 +44,11 @@ final class Renewals {
      *
      * @param id the client's attempt id; empty if it gave none
      */
-    record Attempt(String group, String topic, GroupName brokerGroup, int queueId, String id) {}
+    record Attempt(String group, String topic, GroupName brokerGroup, int queueId, String id) {
+        Attempt withoutId() {
+            return new Attempt(group, topic, brokerGroup, queueId, "");
+        }
+    }
 
     private record Lease(Attempt attempt, long deliveredNs, long renewedNs) {}
 
@@ -56,9 +61,13 @@ final class Renewals {
         long nowNs = System.nanoTime();
         Lease lease = new Lease(attempt, nowNs, nowNs);
         deliveries.forEach(delivery -> renewed.putLast(delivery, lease));
-        if (!attempt.id.isEmpty() && !deliveries.isEmpty()) {
+        if (!attempt.id.isEmpty()) {
             unconfirmed.put(attempt, deliveries);
         }
+    }
+
+    boolean containsAll(List<OpenDelivery> deliveries) {
+        return renewed.keySet().containsAll(deliveries);
     }
 
     void remove(OpenDelivery delivery) {

@@ -29,6 +29,7 @@ final class Session implements ClientSession {
     private final Membership membership;
     private final MasterLinks links;
     private final Renewals renewals;
+    private final Holder holder;
     private final Receives receives;
     private final Producer producer;
     private long usedNs;
@@ -43,7 +44,8 @@ final class Session implements ClientSession {
         membership = new Membership(identity, node.access(), caller.memory());
         links = new MasterLinks(node, caller, identity, routes, membership);
         renewals = new Renewals(links);
-        receives = new Receives(node, links, renewals);
+        holder = new Holder(identity.clientId(), links, renewals, limit);
+        receives = new Receives(node, links, renewals, holder);
         producer = new Producer(this, links, node::bodyBytesMax);
     }
 
@@ -59,7 +61,7 @@ final class Session implements ClientSession {
 
     @Override
     public TopicConsumer consumer(String group) {
-        return new GroupConsumer(this, links, receives, renewals, group);
+        return new GroupConsumer(this, links, receives, renewals, holder, group);
     }
 
     /** Starts an operation within the connection's limit, and counts its outcome. */
@@ -133,6 +135,11 @@ final class Session implements ClientSession {
         }
         links.tick(nowNs);
         renewals.tick(nowNs);
+        holder.tick();
+    }
+
+    void responsesWritten(boolean isLast) {
+        holder.confirm(usedNs, isLast);
     }
 
     void drain() {

@@ -175,6 +175,15 @@ public final class Sessions {
         open.values().removeIf(Session::isClosed);
     }
 
+    /**
+     * Notes that the socket has taken all responses so far.
+     *
+     * @param isLast whether the connection is closing
+     */
+    public void responsesWritten(boolean isLast) {
+        List.copyOf(open.values()).forEach(session -> session.responsesWritten(isLast));
+    }
+
     /** Describes the connection by its most recently used session. Immutable. */
     public record Summary(String clientId, String user, List<String> consumerGroups) {
         public static final Summary NONE = new Summary("", "", List.of());

@@ -7,6 +7,7 @@ import io.waystation.management.audit.ClientAudit;
 import io.waystation.management.certificate.CertificateFiles;
 import io.waystation.management.certificate.NodeCertificates;
 import io.waystation.management.metadata.NodeMetadata;
+import io.waystation.management.proxy.TrustedProxies;
 import io.waystation.management.quota.StoredQuotas;
 import io.waystation.management.rpc.NodeCalls;
 import io.waystation.management.secrets.NodeSecrets;
@@ -35,6 +36,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -188,6 +190,12 @@ public final class NodeAccess implements ClientAccess, NodeAlarmSource {
     @Override
     public List<RateLimit> rateLimits() {
         return rateLimits;
+    }
+
+    @Override
+    public boolean isTrustedProxy(InetAddress peer) {
+        return TrustedProxies.parse(Setting.TRUSTED_PROXIES.in(store.image().documents()))
+                .contains(peer);
     }
 
     @Override

@@ -87,7 +87,8 @@ public enum Setting {
             Kind.TEXT,
             TrustedProxies::parse,
             "Addresses or networks of reverse proxies, separated by commas. Only their X-Forwarded"
-                    + " headers are used, and their requests for /metrics always need a token."),
+                    + " and PROXY headers are used, and their requests for /metrics always need a"
+                    + " token."),
     SOFAMQ_SIGNATURE(
             Kind.TEXT,
             new ValueType.Choice(List.of("on", "off")),

@@ -1,5 +1,6 @@
 package io.waystation.management.messaging;
 
+import io.waystation.client.GroupTopics;
 import io.waystation.client.WaystationException;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
@@ -16,13 +17,16 @@ import io.waystation.wire.body.BrokerData;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /**
- * Shows the message at which a consumer group stands in each queue, and skips it, on behalf of one
- * user. Thread-safe; calls block.
+ * Shows the message at which a consumer group stands in each queue, and skips or releases it, on
+ * behalf of one user. Thread-safe; calls block.
  */
 public final class QueueHeads {
     public static final Action SKIP_MESSAGE = Action.of("SKIP_MESSAGE", Role.OPERATOR).byName();
+    public static final Action RELEASE_MESSAGES =
+            Action.of("RELEASE_MESSAGES", Role.OPERATOR).byName();
 
     private final ActionContext context;
     private final Cluster cluster;
@@ -92,6 +96,36 @@ public final class QueueHeads {
     }
 
     /**
+     * Has the messages of a queue delivered again that POP or gRPC consumers have not acknowledged.
+     *
+     * @throws ManagementException CONFLICT if there are none
+     */
+    @Endpoint(
+            route = "POST /groups/{name}/release",
+            action = "RELEASE_MESSAGES",
+            summary = "Delivers a queue's unacknowledged POP and gRPC messages again")
+    public void release(String group, String topic, String brokerGroup, int queue) {
+        String name = topic + " " + brokerGroup + "/" + queue;
+        context.on(Resource.group(group))
+                .change(
+                        RELEASE_MESSAGES,
+                        new Change(group, "", name),
+                        () -> {
+                            if (!tryChange(
+                                    topic,
+                                    brokerGroup,
+                                    master -> master.release(group, topic, queue))) {
+                                throw Reason.CONFLICT.because(
+                                        "RELEASE_NONE",
+                                        "Nothing was released: no POP or gRPC consumer of group {1}"
+                                                + " holds a message of {0}",
+                                        name,
+                                        group);
+                            }
+                        });
+    }
+
+    /**
      * Moves the head of a queue to the group's dead letters, and has the consumer continue after
      * it.
      *
@@ -108,24 +142,35 @@ public final class QueueHeads {
                         SKIP_MESSAGE,
                         new Change(group, "", message),
                         () -> {
-                            context.on(Resource.topic(topic)).require(Topics.SEE_TOPICS);
-                            try {
-                                cluster.request(
-                                        brokerGroup,
-                                        master -> {
-                                            master.skip(group, topic, queue, offset);
-                                            return true;
-                                        });
-                            } catch (WaystationException e) {
-                                throw e.responseCode() == ResponseCode.NO_MESSAGE
-                                        ? Reason.CONFLICT.because(
-                                                "SKIP_NOT_NEXT",
-                                                "Nothing was skipped: {0} is not the next message"
-                                                        + " of group {1}",
-                                                message,
-                                                group)
-                                        : e;
+                            if (!tryChange(
+                                    topic,
+                                    brokerGroup,
+                                    master -> master.skip(group, topic, queue, offset))) {
+                                throw Reason.CONFLICT.because(
+                                        "SKIP_NOT_NEXT",
+                                        "Nothing was skipped: {0} is not the next message of group"
+                                                + " {1}",
+                                        message,
+                                        group);
                             }
                         });
+    }
+
+    /** Returns false if the master has no message to which the change applies. */
+    private boolean tryChange(String topic, String brokerGroup, Consumer<GroupTopics> change) {
+        context.on(Resource.topic(topic)).require(Topics.SEE_TOPICS);
+        try {
+            return cluster.request(
+                    brokerGroup,
+                    master -> {
+                        change.accept(master);
+                        return true;
+                    });
+        } catch (WaystationException e) {
+            if (e.responseCode() == ResponseCode.NO_MESSAGE) {
+                return false;
+            }
+            throw e;
+        }
     }
 }

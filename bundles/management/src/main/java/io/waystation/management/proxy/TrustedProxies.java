@@ -11,7 +11,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The addresses of the reverse proxies in front of the consoles. Immutable. */
+/**
+ * The addresses of the reverse proxies in front of the consoles and the client ports. Immutable.
+ */
 public record TrustedProxies(List<IpNetwork> networks) {
     private static final int ENTRIES_MAX = 20;
 

@@ -678,7 +678,7 @@
   en:
     title: Slow or blocked consumer
     message: "Consumer group {of} is {value} seconds behind"
-    remedy: Check the consumer of the oldest message. If that message blocks its queue, skip it.
+    remedy: Check the consumer of the oldest message. If that message blocks its queue, skip it. If a gRPC consumer never received it, release it.
   zh:
     title: 消费缓慢或阻塞
     message: "消费组 {of} 的消费延迟为 {value} 秒"

@@ -4,6 +4,7 @@ import io.waystation.spi.certificate.ClientCertificates;
 
 import org.osgi.annotation.versioning.ProviderType;
 
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
@@ -47,6 +48,14 @@ public interface ClientAccess {
     /** Returns the rules for client certificates. Always returns the same instance. */
     default ClientCertificates certificates() {
         return ClientCertificates.off();
+    }
+
+    /**
+     * Returns whether a peer may name its client by the PROXY protocol. Thread-safe and
+     * non-blocking.
+     */
+    default boolean isTrustedProxy(InetAddress peer) {
+        return false;
     }
 
     /** Returns whether requests may carry SOFAMQ's signature. Thread-safe and non-blocking. */

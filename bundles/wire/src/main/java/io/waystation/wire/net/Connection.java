@@ -394,7 +394,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements AcceptedC
     @Override
     public InetSocketAddress remoteAddress() {
         InetSocketAddress client = peer.relayedClient();
-        return client == null ? (InetSocketAddress) channel.remoteAddress() : client;
+        return client == null ? ProxyHeader.clientOf(channel) : client;
     }
 
     @Override

@@ -8,8 +8,10 @@ import io.waystation.wire.RemotingCommand;
 
 import org.jspecify.annotations.Nullable;
 
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
@@ -29,6 +31,7 @@ public final class RemotingOptions {
     private TlsMode tlsMode = TlsMode.PERMISSIVE;
     private @Nullable SslContext sslContext;
     private @Nullable RelayKey relayKey;
+    private Predicate<InetAddress> trustedProxies = address -> false;
     private PeerCheck.@Nullable Factory peerChecks;
     private UnaryOperator<Runnable> peerChanges = listener -> () -> {};
     private TlsOptions tls = TlsOptions.disabled();
@@ -134,6 +137,16 @@ public final class RemotingOptions {
         peerChecks = checks;
         peerChanges = changes;
         return this;
+    }
+
+    /** Sets the peers from which a server accepts a {@link ProxyHeader}; default: none. */
+    public RemotingOptions trustedProxies(Predicate<InetAddress> isTrusted) {
+        trustedProxies = isTrusted;
+        return this;
+    }
+
+    Predicate<InetAddress> trustedProxies() {
+        return trustedProxies;
     }
 
     PeerCheck.@Nullable Factory peerChecks() {

@@ -116,7 +116,11 @@ public final class RemotingServer implements AutoCloseable {
         connections.add(connection);
         channel.closeFuture().addListener(done -> connections.remove(connection));
         channel.pipeline()
-                .addLast(new ResetOnCrash(), new TlsDetector(connection, options), connection);
+                .addLast(
+                        new ResetOnCrash(),
+                        new ProxyHeader(options.trustedProxies()),
+                        new TlsDetector(connection, options),
+                        connection);
     }
 
     /** Returns the bound address, with the actual port. */

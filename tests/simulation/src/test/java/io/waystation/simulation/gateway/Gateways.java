@@ -201,6 +201,11 @@ public final class Gateways implements AutoCloseable {
         return ports.get(node) + PROTOCOL;
     }
 
+    /** Returns the remoting port of {@link #GROUP} on 127.0.0.1. */
+    public int brokerPort(int node) {
+        return ports.get(node) + BROKER;
+    }
+
     /** Makes the name server follow a node's TLS mode and certificate. */
     public void secureNameServer(int node) {
         nameServerTls = tls(node);

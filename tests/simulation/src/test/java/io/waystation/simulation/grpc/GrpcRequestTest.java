@@ -28,6 +28,7 @@ import io.waystation.client.ProducerOptions;
 import io.waystation.client.ReceivedMessage;
 import io.waystation.client.Waystation;
 import io.waystation.grpc.GrpcProtocol;
+import io.waystation.simulation.embedded.NodeApi;
 import io.waystation.simulation.gateway.Gateways;
 import io.waystation.wire.net.MemoryBudget;
 
@@ -38,6 +39,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.io.OutputStream;
@@ -321,6 +324,63 @@ final class GrpcRequestTest {
             assertEquals("t", received.getSystemProperties().getTag());
             assertEquals(Map.of("p", "v"), received.getUserPropertiesMap());
         }
+    }
+
+    @Test
+    void splitsAKeyAtItsSpaces() {
+        Message.Builder message = message(topic, "a");
+        message.getSystemPropertiesBuilder().addKeys("order-1 user-7");
+        assertEquals(Code.OK, send(message));
+        assertEquals(
+                List.of("order-1", "user-7"),
+                client.receive(receiveRequest(topic))
+                        .getFirst()
+                        .getSystemProperties()
+                        .getKeysList());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "CHECK_IMMUNITY_TIME_IN_SECONDS",
+                "TRANSACTION_CHECK_TIMES",
+                "__transactionId__",
+                "__SHARDINGKEY",
+                "__STARTDELIVERTIME",
+                "TRACE_CONTEXT",
+                "INNER_NUM"
+            })
+    void acceptsAPropertyThatRocketMqDoesNotReserve(String name) {
+        assertEquals(Code.OK, send(message(topic, "a").putUserProperties(name, "5")));
+        assertEquals(
+                name.startsWith("CHECK") ? Map.of(name, "5") : Map.of(),
+                client.receive(receiveRequest(topic)).getFirst().getUserPropertiesMap());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void lostResponseRaisesAnAlarmAndCanBeReleased(boolean isOrdered) throws Exception {
+        node.createGroup(topic, 0, isOrdered);
+        NodeApi api = node.administrator();
+        api.post("/settings", Map.of("CONSUMER_DELAY_SECONDS", "1"));
+        assertEquals(Code.OK, send(message(topic, "a")));
+        var request = receiveRequest(topic).setAutoRenew(true);
+        int queue = client.receive(request).getFirst().getSystemProperties().getQueueId();
+        node.await(
+                "the alarm",
+                () ->
+                        api.get("/alarms")
+                                .valueStream()
+                                .map(Object::toString)
+                                .anyMatch(
+                                        alarm ->
+                                                alarm.contains("CONSUMER_DELAY")
+                                                        && alarm.contains(topic)));
+
+        api.post(
+                "/groups/" + topic + "/release",
+                Map.of("topic", topic, "brokerGroup", Gateways.GROUP, "queue", queue));
+        assertEquals(List.of("a"), bodies(client.receive(request)));
     }
 
     private Code send(Message.Builder message) {

@@ -10,7 +10,9 @@ import apache.rocketmq.v2.ReceiveMessageRequest;
 import apache.rocketmq.v2.Resource;
 import apache.rocketmq.v2.SendMessageRequest;
 import apache.rocketmq.v2.SendMessageResponse;
+import apache.rocketmq.v2.Settings;
 import apache.rocketmq.v2.SystemProperties;
+import apache.rocketmq.v2.TelemetryCommand;
 
 import com.google.protobuf.ByteString;
 
@@ -53,6 +55,11 @@ final class RawClient implements AutoCloseable {
     private volatile boolean isAnswered;
 
     RawClient(int port, String clientId) {
+        this(port, clientId, "");
+    }
+
+    /** Connects with the header by which a client library names its language. */
+    RawClient(int port, String clientId, String language) {
         connection =
                 NettyChannelBuilder.forAddress(
                                 new InetSocketAddress(
@@ -62,6 +69,7 @@ final class RawClient implements AutoCloseable {
                         .maxInboundMessageSize(16 << 20)
                         .build();
         Metadata headers = new Metadata();
+        headers.put(Metadata.Key.of("x-mq-language", Metadata.ASCII_STRING_MARSHALLER), language);
         headers.put(Metadata.Key.of("x-mq-client-id", Metadata.ASCII_STRING_MARSHALLER), clientId);
         channel =
                 ClientInterceptors.intercept(
@@ -107,6 +115,17 @@ final class RawClient implements AutoCloseable {
         var request = SendMessageRequest.newBuilder();
         Stream.of(messages).forEach(request::addMessages);
         return stub().sendMessage(request.build());
+    }
+
+    /** Reports a client's settings, and returns those of the server. */
+    Settings exchange(Settings.Builder own) throws Exception {
+        var call =
+                ClientCalls.blockingBidiStreamingCall(
+                        channel,
+                        MessagingServiceGrpc.getTelemetryMethod(),
+                        stub().getCallOptions());
+        call.write(TelemetryCommand.newBuilder().setSettings(own).build());
+        return call.read().getSettings();
     }
 
     Code sendBytes(byte[] request) {

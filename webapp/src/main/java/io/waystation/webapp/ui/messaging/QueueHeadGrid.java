@@ -16,7 +16,7 @@ import io.waystation.webapp.ui.Rows;
 import java.util.List;
 
 /**
- * The next message and the consumer of a group's lagging queues, with the dialog that skips one.
+ * The next message and the consumer of a group's lagging queues, with the dialogs that unblock one.
  */
 final class QueueHeadGrid extends DataGrid<QueueHead> {
     private static final long serialVersionUID = 1;
@@ -45,6 +45,7 @@ final class QueueHeadGrid extends DataGrid<QueueHead> {
                                         .with(message(head))
                                         .show("button.close"))
                 .add(QueueHeads.SKIP_MESSAGE, "skip-head", this::skip)
+                .add(QueueHeads.RELEASE_MESSAGES, "release-head", this::release)
                 .appendTo(this, rows);
     }
 
@@ -75,6 +76,22 @@ final class QueueHeadGrid extends DataGrid<QueueHead> {
                         .messageBrowser()
                         .message(head.topic(), head.brokerGroup(), head.queue(), head.offset()));
         return pane;
+    }
+
+    private void release(QueueHead head) {
+        String name = group;
+        form("heads.release", head)
+                .with(new Paragraph(getTranslation("heads.releaseHelp")))
+                .open(
+                        "button.release-head",
+                        () ->
+                                view.operator()
+                                        .feature(QueueHeads.class)
+                                        .release(
+                                                name,
+                                                head.topic(),
+                                                head.brokerGroup(),
+                                                head.queue()));
     }
 
     private void skip(QueueHead head) {

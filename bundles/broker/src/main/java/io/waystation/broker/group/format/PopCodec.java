@@ -1,5 +1,7 @@
 package io.waystation.broker.group.format;
 
+import org.jspecify.annotations.Nullable;
+
 import java.nio.ByteBuffer;
 import java.util.List;
 
@@ -19,6 +21,7 @@ import java.util.List;
  *     int32  number of ranges of delivered offsets, each with:
  *       int64  first offset
  *       int32  number of consecutive offsets
+ *   optionally a {@link PopHolder}
  * POP_SETTLED
  *   text   consumer group name
  *   int32  number of settled deliveries, each with:
@@ -31,6 +34,7 @@ import java.util.List;
  *   int64  new POP time in milliseconds since 1970
  *   int64  new invisible time in milliseconds
  *   int8   1 if the next delivery does not count as an attempt, otherwise 0
+ *   optionally a {@link PopHolder}
  * REQUEST_MODE
  *   text   consumer group name
  *   text   topic name
@@ -47,7 +51,11 @@ public final class PopCodec {
 
     /** The attributes that all deliveries of one POP response share. */
     public record DeliveryAttributes(
-            String group, long popTimeMs, long invisibleMs, boolean isOrdered) {}
+            String group,
+            long popTimeMs,
+            long invisibleMs,
+            boolean isOrdered,
+            @Nullable PopHolder holder) {}
 
     /**
      * The deliveries of one POP response from one queue.
@@ -96,6 +104,7 @@ public final class PopCodec {
             out.putLong(part.key.queue()).putLong(part.next);
             putRuns(out, part.offsets);
         }
+        PopHolder.put(out, attributes.holder);
     }
 
     private static void putRuns(ByteBuffer out, List<Long> offsets) {
@@ -118,7 +127,12 @@ public final class PopCodec {
     public static void readDeliveries(ByteBuffer in, DeliveryVisitor visitor) {
         String group = EntryCodec.text(in);
         DeliveryAttributes attributes =
-                new DeliveryAttributes(group, in.getLong(), in.getLong(), in.get() != 0);
+                new DeliveryAttributes(
+                        group,
+                        in.getLong(),
+                        in.getLong(),
+                        in.get() != 0,
+                        holderAfterParts(in.duplicate()));
         for (int n = in.getInt(); n > 0; n--) {
             QueueKey key = new QueueKey(group, in.getLong());
             long next = in.getLong();
@@ -131,6 +145,14 @@ public final class PopCodec {
             }
             visitor.next(key, next);
         }
+    }
+
+    private static @Nullable PopHolder holderAfterParts(ByteBuffer in) {
+        for (int n = in.getInt(); n > 0; n--) {
+            int runs = in.position(in.position() + 2 * Long.BYTES).getInt();
+            in.position(in.position() + runs * RUN_LENGTH);
+        }
+        return PopHolder.read(in);
     }
 
     public static int receiptsLength(String group, int count) {
@@ -162,6 +184,7 @@ public final class PopCodec {
                 .putLong(receipt.popTimeMs())
                 .putLong(delivery.invisibleMs())
                 .put((byte) (delivery.isSuspended() ? 1 : 0));
+        PopHolder.put(out, delivery.holder());
     }
 
     public static PopReceipt receipt(ByteBuffer in) {

@@ -1,5 +1,7 @@
 package io.waystation.broker.group.format;
 
+import org.jspecify.annotations.Nullable;
+
 import java.nio.ByteBuffer;
 
 /**
@@ -11,13 +13,15 @@ import java.nio.ByteBuffer;
  *     ordered POP
  * @param isOrdered whether later messages in the queue wait until this delivery is settled
  * @param isSuspended true if the next delivery is not counted as another attempt
+ * @param holder the client for which the master renews it, if any
  */
 public record PopDelivery(
         PopReceipt receipt,
         long invisibleMs,
         int attempts,
         boolean isOrdered,
-        boolean isSuspended) {
+        boolean isSuspended,
+        @Nullable PopHolder holder) {
     private static final int ORDERED = 1;
     private static final int SUSPENDED = 2;
     private static final int LENGTH = 2 * Long.BYTES + Integer.BYTES + 1;
@@ -28,24 +32,32 @@ public record PopDelivery(
         PopReceipt receipt =
                 new PopReceipt(key.group(), key.queue(), offset, attributes.popTimeMs());
         return new PopDelivery(
-                receipt, attributes.invisibleMs(), attempts, attributes.isOrdered(), false);
+                receipt,
+                attributes.invisibleMs(),
+                attempts,
+                attributes.isOrdered(),
+                false,
+                attributes.holder());
     }
 
-    /** Returns a copy of this delivery with a new POP time and invisible time. */
-    public PopDelivery renewed(long popTimeMs, long newInvisibleMs, boolean suspends) {
+    /** Returns a copy of this delivery with a new POP time, invisible time and holder. */
+    public PopDelivery renewed(
+            long popTimeMs, long newInvisibleMs, boolean suspends, @Nullable PopHolder newHolder) {
         PopReceipt next =
                 new PopReceipt(receipt.group(), receipt.queue(), receipt.offset(), popTimeMs);
-        return new PopDelivery(next, newInvisibleMs, attempts, isOrdered, suspends);
+        return new PopDelivery(next, newInvisibleMs, attempts, isOrdered, suspends, newHolder);
     }
 
     /** Encodes this delivery for the state table. */
     public byte[] encode() {
-        return ByteBuffer.allocate(LENGTH)
-                .putLong(receipt.popTimeMs())
-                .putLong(invisibleMs)
-                .putInt(attempts)
-                .put((byte) ((isOrdered ? ORDERED : 0) | (isSuspended ? SUSPENDED : 0)))
-                .array();
+        ByteBuffer out =
+                ByteBuffer.allocate(LENGTH + (holder == null ? 0 : PopHolder.LENGTH))
+                        .putLong(receipt.popTimeMs())
+                        .putLong(invisibleMs)
+                        .putInt(attempts)
+                        .put((byte) ((isOrdered ? ORDERED : 0) | (isSuspended ? SUSPENDED : 0)));
+        PopHolder.put(out, holder);
+        return out.array();
     }
 
     public static PopDelivery decode(String group, long queue, long offset, byte[] value) {
@@ -55,6 +67,11 @@ public record PopDelivery(
         int attempts = in.getInt();
         int flags = in.get();
         return new PopDelivery(
-                receipt, invisibleMs, attempts, (flags & ORDERED) != 0, (flags & SUSPENDED) != 0);
+                receipt,
+                invisibleMs,
+                attempts,
+                (flags & ORDERED) != 0,
+                (flags & SUSPENDED) != 0,
+                PopHolder.read(in));
     }
 }

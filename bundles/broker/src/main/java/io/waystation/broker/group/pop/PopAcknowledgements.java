@@ -6,6 +6,7 @@ import io.waystation.broker.group.command.Refusal;
 import io.waystation.broker.group.command.Refusal.Reason;
 import io.waystation.broker.group.command.Reply;
 import io.waystation.broker.group.format.PopCodec;
+import io.waystation.broker.group.format.PopDelivery;
 import io.waystation.broker.group.format.PopReceipt;
 import io.waystation.broker.group.state.Overlay;
 import io.waystation.spi.env.SerialExecutor;
@@ -45,6 +46,7 @@ final class PopAcknowledgements {
     private final BatchPipeline pipeline;
     private final SerialExecutor executor;
     private final CommandDispatcher dispatcher;
+    private final PopHolders holders;
 
     /** The acknowledgements received but not yet taken for writing. Guarded by its own monitor. */
     private final List<Acknowledgement> queued = new ArrayList<>();
@@ -73,11 +75,13 @@ final class PopAcknowledgements {
             Overlay overlay,
             BatchPipeline pipeline,
             SerialExecutor executor,
-            CommandDispatcher dispatcher) {
+            CommandDispatcher dispatcher,
+            PopHolders holders) {
         this.overlay = overlay;
         this.pipeline = pipeline;
         this.executor = executor;
         this.dispatcher = dispatcher;
+        this.holders = holders;
     }
 
     /**
@@ -162,7 +166,9 @@ final class PopAcknowledgements {
             Acknowledgement next = writing.remove();
             int before = settled.size();
             for (PopReceipt receipt : next.receipts) {
-                if (overlay.delivery(receipt) != null) {
+                PopDelivery delivery = overlay.delivery(receipt);
+                if (delivery != null) {
+                    holders.used(delivery);
                     // Update the overlay immediately, so that a duplicate receipt is not settled
                     // twice.
                     overlay.putDelivery(receipt, null, position);

@@ -1,7 +1,10 @@
 package io.waystation.broker.group.pop;
 
 import io.waystation.broker.group.command.Completion;
+import io.waystation.broker.group.format.PopHolder;
 import io.waystation.broker.group.format.TopicSettings;
+
+import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 import java.util.function.IntPredicate;
@@ -100,6 +103,11 @@ public abstract class PopCommand implements Completion {
      */
     protected String attemptId() {
         return "";
+    }
+
+    /** Returns the client for which the deliveries are to be renewed, or null. */
+    protected @Nullable PopHolder holder() {
+        return null;
     }
 
     /**

@@ -3,6 +3,7 @@ package io.waystation.broker.group.pop;
 import io.waystation.broker.group.command.Completion;
 import io.waystation.broker.group.command.Reply;
 import io.waystation.broker.group.format.PopReceipt;
+import io.waystation.broker.group.format.QueueKey;
 import io.waystation.broker.group.format.RequestMode;
 import io.waystation.broker.group.produce.SendCommand;
 
@@ -30,6 +31,15 @@ public interface PopCommands {
 
     /** Like {@link #changeInvisible}, but the receipt stays valid. */
     void renew(PopReceipt receipt, long invisibleMs, boolean suspends, Reply<Long> reply);
+
+    /**
+     * Reports that a client which may hold deliveries is running, and which responses it has
+     * received.
+     */
+    void keep(String group, long client, List<Long> responses, Completion completion);
+
+    /** Makes a queue's unacknowledged messages visible. Refused if none is invisible. */
+    void release(QueueKey key, Completion completion);
 
     /**
      * Atomically replaces an expired delivery with a retry or dead-letter message. Refused if the

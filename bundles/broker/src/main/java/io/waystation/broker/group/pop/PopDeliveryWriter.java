@@ -20,6 +20,7 @@ final class PopDeliveryWriter {
     private final BatchPipeline pipeline;
     private final NodeClock clock;
     private final PopRanges ranges;
+    private final PopHolders holders;
 
     /** How the caller is to complete the request. */
     enum Outcome {
@@ -39,11 +40,17 @@ final class PopDeliveryWriter {
         DELIVERED
     }
 
-    PopDeliveryWriter(Overlay overlay, BatchPipeline pipeline, NodeClock clock, PopRanges ranges) {
+    PopDeliveryWriter(
+            Overlay overlay,
+            BatchPipeline pipeline,
+            NodeClock clock,
+            PopRanges ranges,
+            PopHolders holders) {
         this.overlay = overlay;
         this.pipeline = pipeline;
         this.clock = clock;
         this.ranges = ranges;
+        this.holders = holders;
     }
 
     Outcome write(PopAttempt attempt) {
@@ -54,7 +61,8 @@ final class PopDeliveryWriter {
                         parameters.group(),
                         Math.max(clock.wallMs(), attempt.popTimeMsMin()),
                         parameters.invisibleMs(),
-                        parameters.isOrdered());
+                        parameters.isOrdered(),
+                        holders.of(command));
         List<PopCodec.Part> parts = attempt.parts();
         int length = PopCodec.deliveriesLengthMax(attributes, parts);
         boolean awaitsCommit = parameters.isOrdered() || !pipeline.mayRespondEarly();
@@ -96,7 +104,11 @@ final class PopDeliveryWriter {
                 PopWriter.putInvisible(
                         batch,
                         overlay,
-                        delivery.renewed(attributes.popTimeMs(), attributes.invisibleMs(), false));
+                        delivery.renewed(
+                                attributes.popTimeMs(),
+                                attributes.invisibleMs(),
+                                false,
+                                attributes.holder()));
             }
         }
     }

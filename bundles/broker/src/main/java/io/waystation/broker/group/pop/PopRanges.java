@@ -3,6 +3,7 @@ package io.waystation.broker.group.pop;
 import io.waystation.broker.group.format.ConsumerGroupSettings;
 import io.waystation.broker.group.format.Names;
 import io.waystation.broker.group.format.PopDelivery;
+import io.waystation.broker.group.format.PopHolder;
 import io.waystation.broker.group.format.QueueKey;
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.pop.PopAttempt.Range;
@@ -125,8 +126,7 @@ final class PopRanges {
                 return null;
             }
             if (popQueue != null && !popQueue.deliveries().isEmpty()) {
-                boolean isRepeat =
-                        attempt.poll().command().attemptId().equals(attemptIds.get(source.key()));
+                boolean isRepeat = isRepeat(attempt.poll().command(), source.key(), popQueue);
                 return redeliveryRange(
                         source, List.copyOf(popQueue.deliveries()), queue.minOffset(), isRepeat);
             }
@@ -155,7 +155,10 @@ final class PopRanges {
                     || (!isRepeat && !state.pops().schedule().isExpired(delivery))) {
                 return null;
             }
-            boolean isDead = !isRepeat && delivery.attempts() > retriesMax(source.key().group());
+            boolean isDead =
+                    !isRepeat
+                            && !delivery.isSuspended()
+                            && delivery.attempts() > retriesMax(source.key().group());
             if (isDead || delivery.receipt().offset() < min) {
                 expired.accept(new PopExpired(delivery.receipt(), true, true));
                 isBlocked = true;
@@ -164,6 +167,14 @@ final class PopRanges {
         return isBlocked
                 ? null
                 : Range.ofRedeliveries(source, groupOffset(source.key()), unsettled, isRepeat);
+    }
+
+    /** Unlike the attempt id, a holder is also known to the next master. */
+    private boolean isRepeat(PopCommand command, QueueKey key, PopQueue queue) {
+        PopHolder holder = command.holder();
+        return command.attemptId().equals(attemptIds.get(key))
+                || (holder != null
+                        && holder.isSameResponse(queue.deliveries().iterator().next().holder()));
     }
 
     private int retriesMax(String group) {

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
@@ -59,6 +60,7 @@ public final class PopReader {
             Overlay overlay,
             BatchPipeline pipeline,
             Context context,
+            PopHolders holders,
             Runnable writeAcknowledgements) {
         this.state = state;
         this.store = store;
@@ -68,7 +70,7 @@ public final class PopReader {
         this.writeAcknowledgements = writeAcknowledgements;
         this.polls = new PopLongPolls(clock);
         this.ranges = new PopRanges(state, store, overlay, context.random, context.expired);
-        this.deliveries = new PopDeliveryWriter(overlay, pipeline, clock, ranges);
+        this.deliveries = new PopDeliveryWriter(overlay, pipeline, clock, ranges, holders);
     }
 
     /**
@@ -77,12 +79,14 @@ public final class PopReader {
      *
      * @param expired called for each expired delivery whose message the host must move to a retry
      *     or dead-letter topic, or drop
+     * @param isEverySiteAtLevel4 whether deliveries may be stored with their holders
      */
     public record Context(
             NodeClock clock,
             RandomGenerator random,
             CommandDispatcher dispatcher,
-            Consumer<PopExpired> expired) {}
+            Consumer<PopExpired> expired,
+            BooleanSupplier isEverySiteAtLevel4) {}
 
     void pop(PopCommand command) {
         if (command.parameters().isOrdered()) {

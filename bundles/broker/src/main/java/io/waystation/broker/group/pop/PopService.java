@@ -8,6 +8,7 @@ import io.waystation.broker.group.command.Reply;
 import io.waystation.broker.group.feature.GroupFeature;
 import io.waystation.broker.group.format.PopDelivery;
 import io.waystation.broker.group.format.PopReceipt;
+import io.waystation.broker.group.format.QueueKey;
 import io.waystation.broker.group.format.RequestMode;
 import io.waystation.broker.group.produce.SendCommand;
 import io.waystation.broker.group.produce.SendWriter;
@@ -56,6 +57,7 @@ public final class PopService implements PopCommands, GroupFeature {
     private final PopState state;
     private final PopReader reader;
     private final PopWriter writer;
+    private final PopHolders holders;
     private final PopAcknowledgements acknowledgements;
     private SerialExecutor.@Nullable Scheduled timer;
     private long timerNs;
@@ -73,15 +75,24 @@ public final class PopService implements PopCommands, GroupFeature {
         this.dispatcher = context.dispatcher();
         this.expired = context.expired();
         this.state = state.pops();
-        acknowledgements = new PopAcknowledgements(overlay, pipeline, executor, dispatcher);
-        reader = new PopReader(state, store, overlay, pipeline, context, acknowledgements::write);
+        holders = new PopHolders(clock, context.isEverySiteAtLevel4());
+        acknowledgements =
+                new PopAcknowledgements(overlay, pipeline, executor, dispatcher, holders);
+        reader =
+                new PopReader(
+                        state, store, overlay, pipeline, context, holders, acknowledgements::write);
         this.state.listen(reader::changed);
-        writer = new PopWriter(state, overlay, pipeline, sends, clock);
+        writer = new PopWriter(state, overlay, pipeline, sends, clock, holders);
     }
 
     @Override
     public void pop(PopCommand command) {
-        dispatcher.post(() -> reader.pop(command), command);
+        dispatcher.post(
+                () -> {
+                    holders.running(command.parameters().group(), command.holder());
+                    reader.pop(command);
+                },
+                command);
     }
 
     @Override
@@ -98,6 +109,21 @@ public final class PopService implements PopCommands, GroupFeature {
     @Override
     public void renew(PopReceipt receipt, long invisibleMs, boolean suspends, Reply<Long> reply) {
         dispatcher.post(() -> writer.renew(receipt, invisibleMs, suspends, reply), reply);
+    }
+
+    @Override
+    public void keep(String group, long client, List<Long> responses, Completion completion) {
+        dispatcher.post(
+                () -> {
+                    holders.confirm(group, client, responses);
+                    completion.committed();
+                },
+                completion);
+    }
+
+    @Override
+    public void release(QueueKey key, Completion completion) {
+        dispatcher.post(() -> writer.release(key, completion), completion);
     }
 
     @Override
@@ -121,6 +147,10 @@ public final class PopService implements PopCommands, GroupFeature {
     @Override
     public void start() {
         state.schedule().start(clock, state.queues());
+        // No client could report during the election.
+        state.queues().stream()
+                .flatMap(queue -> queue.deliveries().stream())
+                .forEach(open -> holders.running(open.receipt().group(), open.holder()));
         scheduleExpiry();
     }
 
@@ -170,10 +200,16 @@ public final class PopService implements PopCommands, GroupFeature {
         timer = executor.schedule(Math.max(delayNs, CHECK_INTERVAL_NS_MIN), this::expireDeliveries);
     }
 
-    /** Completes the long polls that have timed out. Called about once a second. */
+    /**
+     * Completes the long polls that have timed out, and renews deliveries. Called about once a
+     * second.
+     */
     @Override
     public void tick() {
         reader.expirePolls();
+        if (holders.expire()) {
+            dispatcher.post(writer::renewHeld, _ -> {});
+        }
     }
 
     /** Raises an alarm for each limit that is nearly reached. */

@@ -20,6 +20,9 @@ import java.util.concurrent.TimeUnit;
  * the group's executor.
  */
 public final class PopSchedule {
+    /** The time that a new master has to renew the deliveries that clients hold. */
+    private static final long HELD_GRACE_MS = 10_000;
+
     private final TreeMap<Expiry, PopDelivery> byExpiry = new TreeMap<>();
     private final Map<PopReceipt, Expiry> byReceipt = new HashMap<>();
     private @Nullable NodeClock clock;
@@ -38,7 +41,9 @@ public final class PopSchedule {
         clear();
         clock = newClock;
         for (PopQueue queue : queues) {
-            queue.deliveries().forEach(this::addSincePopTime);
+            for (PopDelivery delivery : queue.deliveries()) {
+                addSincePopTime(delivery, delivery.holder() == null ? 0 : HELD_GRACE_MS);
+            }
         }
     }
 
@@ -47,11 +52,18 @@ public final class PopSchedule {
      * node is master.
      */
     void addSincePopTime(PopDelivery delivery) {
+        addSincePopTime(delivery, 0);
+    }
+
+    private void addSincePopTime(PopDelivery delivery, long remainingMsMin) {
         if (clock != null) {
             long elapsedMs = clock.wallMs() - delivery.receipt().popTimeMs();
             long remainingMs =
                     Math.clamp(delivery.invisibleMs() - elapsedMs, 0, delivery.invisibleMs());
-            put(delivery, clock.monotonicNs() + TimeUnit.MILLISECONDS.toNanos(remainingMs));
+            put(
+                    delivery,
+                    clock.monotonicNs()
+                            + TimeUnit.MILLISECONDS.toNanos(Math.max(remainingMs, remainingMsMin)));
         }
     }
 

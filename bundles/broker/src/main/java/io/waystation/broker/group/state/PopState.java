@@ -2,6 +2,7 @@ package io.waystation.broker.group.state;
 
 import io.waystation.broker.group.format.PopCodec;
 import io.waystation.broker.group.format.PopDelivery;
+import io.waystation.broker.group.format.PopHolder;
 import io.waystation.broker.group.format.PopReceipt;
 import io.waystation.broker.group.format.QueueKey;
 import io.waystation.broker.group.format.RequestMode;
@@ -219,7 +220,10 @@ public final class PopState {
         PopQueue queue = queues.get(new QueueKey(receipt.group(), receipt.queue()));
         PopDelivery before = queue == null ? null : queue.delivery(receipt.offset());
         if (before != null) {
-            store(before.renewed(receipt.popTimeMs(), invisibleMs, suspends), changes);
+            store(
+                    before.renewed(
+                            receipt.popTimeMs(), invisibleMs, suspends, PopHolder.read(body)),
+                    changes);
         }
     }
 

@@ -6,6 +6,7 @@ import io.netty.buffer.Unpooled;
 import io.waystation.broker.filter.MessageFilter;
 import io.waystation.broker.group.command.Refusal;
 import io.waystation.broker.group.format.Names;
+import io.waystation.broker.group.format.PopHolder;
 import io.waystation.broker.group.pop.PopCommand;
 import io.waystation.broker.limits.ClientCompatibility;
 import io.waystation.broker.limits.PropertyLimit;
@@ -23,6 +24,8 @@ import io.waystation.wire.message.PropertiesWriter;
 import io.waystation.wire.message.PropertyName;
 import io.waystation.wire.message.StoredMessage;
 import io.waystation.wire.net.RemotingChannel;
+
+import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -63,13 +66,15 @@ final class PendingPop extends PopCommand {
      *
      * @param isServed tests whether this broker currently serves the consumers in the client's zone
      * @param onOrderedRead receives the queue of each message that an ordered request takes
+     * @param holder the client for which the deliveries are renewed, if any
      */
     record Origin(
             RemotingChannel channel,
             RemotingCommand request,
             BrokerContext context,
             BooleanSupplier isServed,
-            LongConsumer onOrderedRead) {}
+            LongConsumer onOrderedRead,
+            @Nullable PopHolder holder) {}
 
     private record Queue(String retryMark, int queueId) {
         static Queue of(Location place) {
@@ -115,6 +120,11 @@ final class PendingPop extends PopCommand {
     @Override
     protected String attemptId() {
         return origin.request.optionalText("attemptId", "");
+    }
+
+    @Override
+    protected @Nullable PopHolder holder() {
+        return origin.holder;
     }
 
     /**

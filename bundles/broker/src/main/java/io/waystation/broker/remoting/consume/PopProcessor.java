@@ -6,7 +6,9 @@ import io.waystation.broker.group.command.CompletionBarrier;
 import io.waystation.broker.group.command.Refusal;
 import io.waystation.broker.group.command.Reply;
 import io.waystation.broker.group.format.Names;
+import io.waystation.broker.group.format.PopHolder;
 import io.waystation.broker.group.format.PopReceipt;
+import io.waystation.broker.group.format.QueueKey;
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.pop.PopCommand;
 import io.waystation.broker.group.pop.PopCommands;
@@ -123,8 +125,18 @@ public final class PopProcessor {
                         () -> sessions.serves(channel, request, header.consumerGroup()),
                         queue ->
                                 Optional.ofNullable(sessions.consumers(header.consumerGroup()))
-                                        .ifPresent(session -> session.reads(channel, queue)));
+                                        .ifPresent(session -> session.reads(channel, queue)),
+                        holder(request));
         admit(channel, new PendingPop(origin, wanted, filter, Permits.UNLIMITED));
+    }
+
+    private static @Nullable PopHolder holder(RemotingCommand request) {
+        return request.has(WaystationRequestCode.HOLDER_FIELD)
+                ? new PopHolder(
+                        request.requiredLong(WaystationRequestCode.HOLDER_FIELD),
+                        request.requiredLong(WaystationRequestCode.RESPONSE_FIELD),
+                        false)
+                : null;
     }
 
     /** Waits for the rate limit before any message is taken, so that no invisible time runs. */
@@ -172,10 +184,7 @@ public final class PopProcessor {
 
     /** Responds when the consumer group has messages to pop, or when the poll times out. */
     public void notification(RemotingChannel channel, RemotingCommand request) {
-        String group = request.requiredText("consumerGroup");
-        if (!Names.isLegalGroup(group)) {
-            throw new WireException(ResponseCode.INVALID_PARAMETER, "illegal consumer group");
-        }
+        String group = consumerGroup(request);
         String topic = context.readable(group, request.requiredText("topic")).name();
         int queueId = request.requiredInt("queueId");
         if (queueId != PopCommand.ANY_QUEUE) {
@@ -304,6 +313,31 @@ public final class PopProcessor {
         } else {
             popCommands.changeInvisible(receipt, invisibleMs, header.suspend(), reply);
         }
+    }
+
+    public void keep(RemotingChannel channel, RemotingCommand request) {
+        popCommands.keep(
+                consumerGroup(request),
+                request.requiredLong(WaystationRequestCode.HOLDER_FIELD),
+                request.has(WaystationRequestCode.RESPONSE_FIELD)
+                        ? List.of(request.requiredLong(WaystationRequestCode.RESPONSE_FIELD))
+                        : List.of(),
+                Refusals.responder(channel, request));
+    }
+
+    public void release(RemotingChannel channel, RemotingCommand request) {
+        int queueId = request.requiredInt("queueId");
+        long queue = context.topicWithQueue(request.requiredText("topic"), queueId).queue(queueId);
+        popCommands.release(
+                new QueueKey(consumerGroup(request), queue), Refusals.responder(channel, request));
+    }
+
+    private static String consumerGroup(RemotingCommand request) {
+        String group = request.requiredText("consumerGroup");
+        if (!Names.isLegalGroup(group)) {
+            throw new WireException(ResponseCode.INVALID_PARAMETER, "illegal consumer group");
+        }
+        return group;
     }
 
     private static PopCheck check(AckRequestHeader header) {

@@ -1,8 +1,11 @@
 package io.waystation.broker.group.pop;
 
 import io.waystation.broker.group.command.Refusal;
+import io.waystation.broker.group.format.PopHolder;
 import io.waystation.broker.group.format.PopReceipt;
 import io.waystation.wire.message.StoredMessage;
+
+import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -23,6 +26,7 @@ public final class PopProbe extends PopCommand {
 
     Runnable deferred = () -> {};
     boolean isCancelled;
+    @Nullable PopHolder holder;
     IntPredicate tags = hash -> true;
 
     private final List<String> events;
@@ -61,6 +65,11 @@ public final class PopProbe extends PopCommand {
                 location.topic().queue(location.queueId()),
                 location.offset(),
                 popTimeMs());
+    }
+
+    @Override
+    protected @Nullable PopHolder holder() {
+        return holder;
     }
 
     @Override

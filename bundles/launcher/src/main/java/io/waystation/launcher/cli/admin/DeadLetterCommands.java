@@ -90,11 +90,8 @@ final class DeadLetterCommands {
         String name = "";
     }
 
-    @Command(
-            name = "skip",
-            description = "Moves a message that 'group heads' lists to the group's dead letters.")
-    @Request(route = "POST /groups/{name}/skip")
-    static final class Skip extends RequestCommand {
+    /** A command on one queue of a consumer group. */
+    abstract static class QueueCommand extends RequestCommand {
         @Parameters(index = "0", paramLabel = "GROUP", description = "Name of the consumer group.")
         String name = "";
 
@@ -106,6 +103,19 @@ final class DeadLetterCommands {
 
         @Parameters(index = "3", paramLabel = "QUEUE", description = "Its queue id.")
         int queue;
+    }
+
+    @Command(
+            name = "release",
+            description = "Delivers a queue's unacknowledged POP and gRPC messages again.")
+    @Request(route = "POST /groups/{name}/release")
+    static final class Release extends QueueCommand {}
+
+    @Command(
+            name = "skip",
+            description = "Moves a message that 'group heads' lists to the group's dead letters.")
+    @Request(route = "POST /groups/{name}/skip")
+    static final class Skip extends QueueCommand {
 
         @Parameters(index = "4", paramLabel = "OFFSET", description = "Its offset.")
         long offset;

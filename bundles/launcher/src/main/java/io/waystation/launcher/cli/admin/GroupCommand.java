@@ -33,6 +33,7 @@ import java.util.Locale;
             DeadLetterCommands.Discard.class,
             DeadLetterCommands.Heads.class,
             DeadLetterCommands.Skip.class,
+            DeadLetterCommands.Release.class,
             GroupCommand.Delete.class
         })
 public final class GroupCommand extends CommandGroup {

@@ -29,7 +29,8 @@ public record ReceiveRequest(
 
     /**
      * The invisible time that makes the node renew each message until it is settled, for up to
-     * three hours and while the session lasts. Renewal does not change the receipt.
+     * three hours and while the session lasts or the client is {@linkplain TopicConsumer#keepAlive
+     * kept alive}. Renewal does not change the receipt.
      */
     public static final long RENEWED = -1;
 

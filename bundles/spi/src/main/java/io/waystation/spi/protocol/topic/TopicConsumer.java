@@ -25,6 +25,14 @@ public interface TopicConsumer {
      */
     CompletionStage<List<TopicDelivery>> receive(ReceiveRequest request);
 
+    /**
+     * Reports that the client is running, so that it keeps the {@linkplain ReceiveRequest#RENEWED
+     * renewed} messages of a topic that it received on other connections, also at other nodes. Call
+     * it at least every 30 seconds. Completes within about a second, even if a master is
+     * unreachable.
+     */
+    CompletionStage<Void> keepAlive(String topic);
+
     /** Settles a delivery as consumed. */
     CompletionStage<Void> acknowledge(String topic, String receipt, long timeoutMs);
 

@@ -10,12 +10,12 @@ import java.util.Map;
  *
  * @param id the producer's unique id, which a retry keeps. A send requires one, without spaces
  * @param body the bytes between the buffer's position and limit
- * @param keys the keys by which operators find the message; without spaces
+ * @param keys the keys by which operators find the message; a space separates two keys
  * @param messageGroup messages with the same non-empty value go to the same queue
  * @param deliverAtMs the delivery time in epoch milliseconds, or 0 for immediate delivery
  * @param bornAtMs the creation time in epoch milliseconds
  * @param traceContext the W3C trace context
- * @param properties the application's properties. Names that brokers interpret are refused on a
+ * @param properties the application's properties. Names that RocketMQ reserves are refused on a
  *     send and omitted on delivery
  */
 public record TopicMessage(
