@@ -44,6 +44,7 @@ public enum DocumentType {
     KEY_VERSIONS("dr-version.keys.", Scope.OPERATION, Secrecy.SECRET, 1_500_000, 2_560),
     SECTION_STAMP("dr-version.", Scope.OPERATION, Secrecy.BY_KEY, 1_000, 16),
     PAIRING("dr-pairing", Scope.OPERATION, Secrecy.PLAIN, 100),
+    JOIN_TOKENS("join-tokens", Scope.OPERATION, Secrecy.PLAIN, 64_000),
     RUNNING_OPERATIONS("operations.running", Scope.OPERATION, Secrecy.PLAIN, 256_000),
     ENDED_OPERATIONS("operations.ended", Scope.OPERATION, Secrecy.PLAIN, 64_000),
     BACKUP_HISTORY("backups.state.0", Scope.OPERATION, Secrecy.PLAIN, 512_000),

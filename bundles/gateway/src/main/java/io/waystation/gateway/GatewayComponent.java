@@ -71,8 +71,6 @@ public final class GatewayComponent {
 
         String[] protocol_ports();
 
-        String cluster_secret();
-
         /** The absolute path of the data directory. */
         String data_folder();
     }
@@ -96,7 +94,7 @@ public final class GatewayComponent {
                         transport.tls(),
                         new ClientZones("", networks),
                         settings.node_zone(),
-                        new RelayKey(settings.cluster_secret()),
+                        new RelayKey(transport::acceptedSecrets),
                         dataSettings);
         InetAddress bind = new InetSocketAddress(settings.bind_address(), 0).getAddress();
         boolean isPortMoved =

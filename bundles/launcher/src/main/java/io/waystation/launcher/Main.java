@@ -42,6 +42,7 @@ import io.waystation.launcher.cli.security.TlsCommand;
 import io.waystation.launcher.cli.security.TokenCommand;
 import io.waystation.launcher.cli.security.UserCommand;
 import io.waystation.launcher.cli.setup.JoinCommand;
+import io.waystation.launcher.cli.setup.JoinTokenCommand;
 import io.waystation.launcher.cli.setup.SetupCommand;
 import io.waystation.launcher.cli.storage.RetentionCommand;
 import io.waystation.launcher.cli.storage.StorageCommand;
@@ -93,6 +94,7 @@ import java.util.Optional;
             TlsCommand.class,
             ClientCertificateCommand.class,
             SecretsCommand.class,
+            JoinTokenCommand.class,
             AlarmCommand.class,
             BackupCommand.class,
             QuarantineCommand.class,

@@ -30,9 +30,11 @@ import java.util.concurrent.ConcurrentHashMap;
 final class MemberConnections implements MemberSocketInterceptor {
     private final SecretHandshake handshake;
     private final Map<Socket, Session> sessions = new ConcurrentHashMap<>();
+    private volatile List<String> knownSecrets;
 
     MemberConnections(SecretHandshake handshake) {
         this.handshake = handshake;
+        knownSecrets = handshake.secrets();
     }
 
     @Override
@@ -55,6 +57,33 @@ final class MemberConnections implements MemberSocketInterceptor {
         sessions.put(socket, session);
     }
 
+    /**
+     * Ends the connections whose secret was retired. Hazelcast reconnects to the members that have
+     * the new one.
+     *
+     * @return whether the secrets have changed since the last call, so that messages may be lost
+     */
+    boolean followSecrets() {
+        sessions.forEach(
+                (socket, session) -> {
+                    if (!session.isAccepted().getAsBoolean()) {
+                        end(socket);
+                    }
+                });
+        List<String> previous = knownSecrets;
+        knownSecrets = handshake.secrets();
+        return !previous.equals(knownSecrets);
+    }
+
+    /** Lets Hazelcast read the end of the stream, because it would not notice a closed socket. */
+    private void end(Socket socket) {
+        try {
+            socket.shutdownInput();
+        } catch (IOException alreadyClosed) {
+            sessions.remove(socket);
+        }
+    }
+
     /** Returns how the open connections are protected. */
     RouteEncryption encryption() {
         sessions.keySet().removeIf(Socket::isClosed);
@@ -62,7 +91,7 @@ final class MemberConnections implements MemberSocketInterceptor {
         if (open.isEmpty()) {
             return RouteEncryption.UNCONNECTED;
         }
-        return open.contains(Session.PLAINTEXT)
+        return open.stream().anyMatch(session -> session.inbound() == null)
                 ? RouteEncryption.PLAINTEXT
                 : RouteEncryption.ENCRYPTED;
     }

@@ -99,7 +99,7 @@ public final class NameServerComponent {
         server =
                 NameServer.start(
                         address,
-                        isStandalone ? null : memberOptions(settings, topology),
+                        isStandalone ? null : memberOptions(settings, topology, transport),
                         new ClientZones(settings.node_zone(), networks),
                         config,
                         new PortSecurity(transport.tls(), access));
@@ -128,10 +128,12 @@ public final class NameServerComponent {
         LOG.info("Name server listening on {}", endpoint);
     }
 
-    private static MemberOptions memberOptions(Settings settings, ClusterTopology topology) {
+    private static MemberOptions memberOptions(
+            Settings settings, ClusterTopology topology, NodeTransport transport) {
         InetAddress bind = new InetSocketAddress(settings.bind_address(), 0).getAddress();
         NodeInfo.Endpoints own = topology.self().endpoints();
         List<String> seeds = members(settings);
+
         if (settings.cluster_secret().isEmpty() && (bind == null || !bind.isLoopbackAddress())) {
             throw new WaystationException(
                     Category.ERROR,
@@ -149,7 +151,7 @@ public final class NameServerComponent {
                 () -> topology.current().routeExchanges(seeds),
                 settings.cluster_secret().isEmpty()
                         ? null
-                        : new SecretHandshake(settings.cluster_secret()));
+                        : new SecretHandshake(transport::acceptedSecrets));
     }
 
     private static List<String> members(Settings settings) {

@@ -264,6 +264,9 @@ final class RouteExchange implements RouteRegistry, AutoCloseable {
     private void tick() {
         try {
             ticks++;
+            if (connections != null && connections.followSecrets()) {
+                resendsLeft = RESEND_TICKS;
+            }
             if (ticks % TICKS_PER_HEARTBEAT == 0) {
                 localRoutes.heartbeat();
             }

@@ -16,7 +16,10 @@ import java.security.KeyPairGenerator;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.security.spec.X509EncodedKeySpec;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 import javax.crypto.KeyAgreement;
 import javax.crypto.Mac;
@@ -51,30 +54,40 @@ final class SecretHandshake {
     /** The first byte of a key's HMAC input. It differs from the roles, which start a proof's. */
     private static final byte KEY = 3;
 
-    /** The ciphers of an authenticated connection; both are null if it is not encrypted. */
-    record Session(@Nullable RecordCipher outbound, @Nullable RecordCipher inbound) {
-        static final Session PLAINTEXT = new Session(null, null);
-    }
+    /**
+     * The ciphers of an authenticated connection; both are null if it is not encrypted.
+     *
+     * @param isAccepted tests whether the secret that the peer has proven is still accepted
+     */
+    record Session(
+            @Nullable RecordCipher outbound,
+            @Nullable RecordCipher inbound,
+            BooleanSupplier isAccepted) {}
 
     private final SecureRandom random = new SecureRandom();
-    private final SecretKeySpec key;
+    private final Supplier<List<String>> secrets;
     private final int timeoutMs;
     private final boolean offersEncryption;
 
     /**
      * Creates the handshake of one member.
      *
-     * @param secret the cluster secret, which must not be empty
+     * @param secrets supplies the accepted cluster secrets, starting with the one to prove; none is
+     *     empty
      */
-    SecretHandshake(String secret) {
-        this(secret, TIMEOUT_MS, true);
+    SecretHandshake(Supplier<List<String>> secrets) {
+        this(secrets, TIMEOUT_MS, true);
     }
 
     /** For tests, which turn {@code offersEncryption} off to act as an earlier release. */
-    SecretHandshake(String secret, int timeoutMs, boolean offersEncryption) {
+    SecretHandshake(Supplier<List<String>> secrets, int timeoutMs, boolean offersEncryption) {
         this.timeoutMs = timeoutMs;
         this.offersEncryption = offersEncryption;
-        key = new SecretKeySpec(secret.getBytes(StandardCharsets.UTF_8), ALGORITHM);
+        this.secrets = secrets;
+    }
+
+    List<String> secrets() {
+        return secrets.get();
     }
 
     Session onAccept(Socket socket) throws IOException {
@@ -102,23 +115,42 @@ final class SecretHandshake {
             throw refused(socket, "uses an unknown protocol");
         }
         byte[] other = read(socket, CHALLENGE_LENGTH, deadlineNs);
-        out.write(mac(ownSide, own, other));
+        String secret = secrets().getFirst();
+        byte[] proof = mac(secret, ownSide, own, other);
+        out.write(proof);
         out.flush();
-        byte[] expected = mac(otherSide, other, own);
-        byte[] actual = read(socket, expected.length, deadlineNs);
-        if (!MessageDigest.isEqual(expected, actual)) {
-            throw refused(socket, "does not have the same cluster secret (cluster.secret)");
-        }
-        Session session = Session.PLAINTEXT;
+        byte[] actual = read(socket, proof.length, deadlineNs);
+        String proven =
+                secrets().stream()
+                        .filter(
+                                each ->
+                                        MessageDigest.isEqual(
+                                                mac(each, otherSide, other, own), actual))
+                        .findFirst()
+                        .orElseThrow(
+                                () ->
+                                        refused(
+                                                socket,
+                                                "does not have the same cluster secret"
+                                                        + " (cluster.secret)"));
+        BooleanSupplier isAccepted = () -> secrets().contains(proven);
+        Session session = new Session(null, null, isAccepted);
         if (offersEncryption && ByteBuffer.wrap(other).getLong() == OFFER) {
             try {
                 byte[] shared = agree(socket, deadlineNs);
                 session =
                         new Session(
                                 new RecordCipher(
-                                        mac(KEY, shared, new byte[] {ownSide}, own, other)),
+                                        mac(secret, KEY, shared, new byte[] {ownSide}, own, other)),
                                 new RecordCipher(
-                                        mac(KEY, shared, new byte[] {otherSide}, other, own)));
+                                        mac(
+                                                proven,
+                                                KEY,
+                                                shared,
+                                                new byte[] {otherSide},
+                                                other,
+                                                own)),
+                                isAccepted);
             } catch (GeneralSecurityException e) {
                 throw refused(socket, "sent an invalid key: " + e.getMessage());
             }
@@ -163,10 +195,10 @@ final class SecretHandshake {
         return bytes;
     }
 
-    private byte[] mac(byte purpose, byte[]... parts) {
+    private static byte[] mac(String secret, byte purpose, byte[]... parts) {
         try {
             Mac mac = Mac.getInstance(ALGORITHM);
-            mac.init(key);
+            mac.init(new SecretKeySpec(secret.getBytes(StandardCharsets.UTF_8), ALGORITHM));
             mac.update(purpose);
             for (byte[] part : parts) {
                 mac.update(part);

@@ -20,11 +20,15 @@ import io.waystation.wire.net.RemotingOptions;
 import io.waystation.wire.net.RequestRouter;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /** Tests what crosses the network between two real Hazelcast members, through recording proxies. */
@@ -37,6 +41,7 @@ class RouteEncryptionTest {
             List.of(RouteExchangeTest.freePort(), RouteExchangeTest.freePort());
     private final List<RecordingProxy> proxies;
     private final List<RouteExchange> started = new ArrayList<>();
+    private final Map<Integer, List<String>> secrets = new ConcurrentHashMap<>();
     private final List<RouteTable> tables = new ArrayList<>();
 
     RouteEncryptionTest() throws IOException {
@@ -58,7 +63,10 @@ class RouteEncryptionTest {
                                 proxies.get(index).address(),
                                 ports.get(index),
                                 () -> proxies.stream().map(RecordingProxy::address).toList(),
-                                new SecretHandshake(SECRET, 60_000, isCurrentRelease)),
+                                new SecretHandshake(
+                                        () -> secrets.getOrDefault(index, List.of(SECRET)),
+                                        60_000,
+                                        isCurrentRelease)),
                         new BrokerFailureDetector(table, client, System::nanoTime)));
         return started.getLast();
     }
@@ -107,6 +115,28 @@ class RouteEncryptionTest {
         for (String name : List.of(TOPIC, A.value(), "node-1", "waystation-test")) {
             assertFalse(wasOnTheWire(name), name);
         }
+    }
+
+    @Test
+    @Tag("full")
+    @Tag("cluster")
+    void membersFollowARotationAndOneThatMissesItIsDisconnected() {
+        secrets.put(0, List.of(SECRET, "next"));
+        secrets.put(1, List.of("next", SECRET));
+        RouteExchange first = start(0, true);
+        RouteExchange second = start(1, true);
+        exchange(first, second, A, List.of(topic(TOPIC, 4)));
+
+        secrets.replaceAll((_, _) -> List.of("next"));
+        // This outlasts the closing of the connection and Hazelcast's heartbeat timeout.
+        long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(8);
+        for (int i = 0; System.nanoTime() - endNs < 0; i++) {
+            exchange(first, second, A, List.of(topic(TOPIC + i, 4)));
+            assertEquals(4, first.reachableMembers() + second.reachableMembers());
+        }
+
+        secrets.put(0, List.of("third"));
+        await(() -> first.reachableMembers() == 1);
     }
 
     @Test

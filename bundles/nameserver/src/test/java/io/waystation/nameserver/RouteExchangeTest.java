@@ -78,7 +78,7 @@ class RouteExchangeTest {
                                     "127.0.0.1:" + port,
                                     port,
                                     () -> members,
-                                    new SecretHandshake(secret)),
+                                    new SecretHandshake(() -> List.of(secret))),
                             new BrokerFailureDetector(table, client, System::nanoTime));
         }
 

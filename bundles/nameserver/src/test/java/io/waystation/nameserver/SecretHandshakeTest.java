@@ -17,6 +17,7 @@ import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -38,7 +39,7 @@ class SecretHandshakeTest {
 
     /** Runs the accepting side of the handshake. The future fails if it rejects the peer. */
     private CompletableFuture<Void> accepting(String secret) {
-        return accepting(new SecretHandshake(secret));
+        return accepting(new SecretHandshake(() -> List.of(secret)));
     }
 
     private CompletableFuture<Void> accepting(SecretHandshake handshake) {
@@ -61,7 +62,7 @@ class SecretHandshakeTest {
     void acceptsPeerWithSecretAndConsumesNoExtraBytes() throws IOException {
         CompletableFuture<Void> acceptor = accepting("a secret of the cluster");
         try (Socket socket = connect()) {
-            new SecretHandshake("a secret of the cluster").onConnect(socket);
+            new SecretHandshake(() -> List.of("a secret of the cluster")).onConnect(socket);
             assertEquals(77, socket.getInputStream().read());
         }
         acceptor.join();
@@ -71,7 +72,7 @@ class SecretHandshakeTest {
     void rejectsPeerWithWrongSecret() throws IOException {
         CompletableFuture<Void> acceptor = accepting("a secret of the cluster");
         try (Socket socket = connect()) {
-            SecretHandshake other = new SecretHandshake("a guess");
+            SecretHandshake other = new SecretHandshake(() -> List.of("a guess"));
             assertThrows(IOException.class, () -> other.onConnect(socket));
         }
         Throwable failure = assertThrows(CompletionException.class, acceptor::join).getCause();
@@ -133,7 +134,8 @@ class SecretHandshakeTest {
 
     @Test
     void disconnectsPeerThatSendsEachByteInTime() throws IOException {
-        CompletableFuture<Void> acceptor = accepting(new SecretHandshake("a secret", 500, true));
+        CompletableFuture<Void> acceptor =
+                accepting(new SecretHandshake(() -> List.of("a secret"), 500, true));
         try (Socket socket = connect()) {
             byte[] hello = socket.getInputStream().readNBytes(36);
             // At this pace, sending the 68 bytes of a handshake takes 6.8 s.

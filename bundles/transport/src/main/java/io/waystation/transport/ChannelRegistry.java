@@ -14,8 +14,8 @@ import java.util.function.Predicate;
 
 /**
  * The registry of open channel endpoints and peer connections. Confined to the I/O thread, except
- * for {@link #isConnected}. A listener can modify the registry from its callback, so all loops
- * iterate over copies.
+ * for {@link #isConnected} and {@link #links}. A listener can modify the registry from its
+ * callback, so all loops iterate over copies.
  */
 final class ChannelRegistry {
     private final Map<String, ChannelEndpoint> endpoints = new HashMap<>();
@@ -43,13 +43,13 @@ final class ChannelRegistry {
             return;
         }
         endpoints.put(end.name(), end);
-        List.copyOf(links.values()).forEach(link -> link.opened(end));
+        links().forEach(link -> link.opened(end));
     }
 
     void remove(ChannelEndpoint end) {
         suspended.remove(end.name(), end);
         if (endpoints.remove(end.name(), end)) {
-            List.copyOf(links.values()).forEach(link -> link.closed(end));
+            links().forEach(link -> link.closed(end));
         }
     }
 
@@ -62,7 +62,7 @@ final class ChannelRegistry {
         for (ChannelEndpoint end : endpoints()) {
             if (names.test(end.name()) && endpoints.remove(end.name(), end)) {
                 suspended.put(end.name(), end);
-                List.copyOf(links.values()).forEach(link -> link.suspended(end));
+                links().forEach(link -> link.suspended(end));
             }
         }
         for (ChannelEndpoint end : List.copyOf(suspended.values())) {
@@ -79,6 +79,10 @@ final class ChannelRegistry {
 
     @Nullable Link link(NodeId peer) {
         return links.get(peer);
+    }
+
+    List<Link> links() {
+        return List.copyOf(links.values());
     }
 
     boolean hasLinks() {
@@ -103,6 +107,6 @@ final class ChannelRegistry {
     }
 
     void close() {
-        List.copyOf(links.values()).forEach(link -> link.close("this node is stopping"));
+        links().forEach(link -> link.close("this node is stopping"));
     }
 }

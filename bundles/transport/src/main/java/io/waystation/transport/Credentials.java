@@ -107,13 +107,11 @@ final class Credentials {
     }
 
     /**
-     * Returns the cipher of one side of a connection. Its keys depend on the cluster secret and on
-     * both challenges, so no two connections share one.
+     * Returns the key with which one side of a connection encrypts. It depends on the cluster
+     * secret and on both challenges, so no two connections share one.
      */
-    MessageCipher cipher(Side side, byte[] hello, byte[] peerHello) {
-        return new MessageCipher(
-                proof(side, hello, peerHello, KEY_LABEL),
-                proof(side.other(), peerHello, hello, KEY_LABEL));
+    byte[] messageKey(Side side, byte[] hello, byte[] peerHello) {
+        return proof(side, hello, peerHello, KEY_LABEL);
     }
 
     /**

@@ -8,13 +8,13 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.ssl.SslHandler;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.cluster.FeatureLevel;
+import io.waystation.spi.transport.ClusterSecret;
 import io.waystation.transport.Credentials.Side;
 import io.waystation.transport.tls.PeerTls;
 
 import org.jspecify.annotations.Nullable;
 
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -61,8 +61,7 @@ final class Handshake extends ByteToMessageDecoder {
 
         /**
          * Called when both ends have accepted the connection, after which it carries frames. The
-         * peer's process is null if the peer runs a release that sends no {@link Greeting}. The
-         * cipher is null in that case too, and if the connection has TLS.
+         * peer's process is null if the peer runs a release that sends no {@link Greeting}.
          */
         void agreed(
                 Channel channel,
@@ -70,7 +69,10 @@ final class Handshake extends ByteToMessageDecoder {
                 FeatureLevel supported,
                 boolean requiredTls,
                 @Nullable PeerProcess process,
-                @Nullable MessageCipher cipher);
+                ProofExchange proofs);
+
+        /** Called instead of a handshake for a machine that presents a join token. */
+        void joinRequested(Channel channel, byte[] request);
 
         /**
          * Called when a peer has accepted this node's probe. A probe is a connection that only
@@ -99,7 +101,7 @@ final class Handshake extends ByteToMessageDecoder {
         NOTHING
     }
 
-    private final Credentials credentials;
+    private final SecretStore secrets;
     private final ClusterNodes nodes;
     private final @Nullable NodeId dialled;
     private final int timeoutMs;
@@ -111,6 +113,7 @@ final class Handshake extends ByteToMessageDecoder {
     private final byte[] localHello;
     private byte[] binding = {};
     private byte[] peerHello = {};
+    private @Nullable ProofExchange proofs;
     private @Nullable NodeId peer;
     private FeatureLevel peerLevel = FeatureLevel.V1;
     private @Nullable PeerProcess process;
@@ -127,13 +130,13 @@ final class Handshake extends ByteToMessageDecoder {
      * @param dialled the node that was dialled, or null for an inbound connection
      */
     Handshake(
-            Credentials credentials,
+            SecretStore secrets,
             ClusterNodes nodes,
             @Nullable NodeId dialled,
             int timeoutMs,
             PeerChecks checks,
             Callbacks callbacks) {
-        this.credentials = credentials;
+        this.secrets = secrets;
         this.nodes = nodes;
         this.dialled = dialled;
         this.timeoutMs = timeoutMs;
@@ -142,7 +145,7 @@ final class Handshake extends ByteToMessageDecoder {
         this.checks = checks;
         tls = checks.tls();
         requiresTls = tls.isRequired();
-        localHello = credentials.hello(requiresTls);
+        localHello = new Credentials(nodes.self(), secrets.state().current()).hello(requiresTls);
     }
 
     @Override
@@ -184,6 +187,12 @@ final class Handshake extends ByteToMessageDecoder {
 
     private void readHello(ChannelHandlerContext context, ByteBuf in) {
         int start = in.readerIndex();
+        if (dialled == null
+                && in.isReadable(Integer.BYTES)
+                && in.getInt(start) == ClusterSecret.JOIN_MAGIC) {
+            readJoinRequest(context, in);
+            return;
+        }
         if (in.readableBytes() >= Integer.BYTES
                 && in.getInt(start) != Credentials.MAGIC
                 && in.getInt(start) != Credentials.MAGIC_TLS) {
@@ -214,6 +223,15 @@ final class Handshake extends ByteToMessageDecoder {
             // The TLS server must be a node that requires TLS, because only such a node is
             // guaranteed to have a certificate. If both require it, the acceptor is the server.
             startTls(context, in, requiresTls && (localSide == Side.ACCEPTOR || !peerRequiresTls));
+        }
+    }
+
+    private void readJoinRequest(ChannelHandlerContext context, ByteBuf in) {
+        if (hasBlock(in, in.readerIndex() + Integer.BYTES)) {
+            byte[] request = new byte[in.skipBytes(Integer.BYTES).readUnsignedShort()];
+            in.readBytes(request);
+            end();
+            callbacks.joinRequested(context.channel(), request);
         }
     }
 
@@ -252,8 +270,12 @@ final class Handshake extends ByteToMessageDecoder {
     }
 
     private void sendProof(ChannelHandlerContext context) {
-        byte[] proof = credentials.proof(localSide, localHello, peerHello, binding);
-        context.writeAndFlush(Unpooled.wrappedBuffer(proof), context.voidPromise());
+        proofs =
+                new ProofExchange(nodes.self(), secrets, localSide, localHello, peerHello, binding);
+        proofs.prove(
+                proof ->
+                        context.writeAndFlush(
+                                Unpooled.wrappedBuffer(proof), context.voidPromise()));
         expected = Expected.PROOF;
     }
 
@@ -263,10 +285,12 @@ final class Handshake extends ByteToMessageDecoder {
         }
         byte[] peerProof = new byte[Credentials.PROOF_BYTES];
         in.readBytes(peerProof);
-        if (!MessageDigest.isEqual(
-                credentials.proof(localSide.other(), peerHello, localHello, binding), peerProof)) {
+        if (!Objects.requireNonNull(proofs).verify(peerProof)) {
             misdialled();
-            refuse(context, "does not have the same cluster secret (cluster.secret)");
+            refuse(
+                    context,
+                    "does not have the same cluster secret (cluster.secret). A node that has missed"
+                            + " a rotation needs 'waystation join-token redeem'");
             return;
         }
         int idOffset = HELLO_BYTES + 1;
@@ -460,11 +484,11 @@ final class Handshake extends ByteToMessageDecoder {
         end();
         checks.admission().connected(node, peerGeneration);
         boolean hasTls = context.pipeline().get(SslHandler.class) != null;
-        MessageCipher cipher =
-                !hasTls && peerLevel.isAtLeast(FeatureLevel.V3)
-                        ? credentials.cipher(localSide, localHello, peerHello)
-                        : null;
-        callbacks.agreed(context.channel(), node, peerLevel, requiresTls, process, cipher);
+        ProofExchange proven = Objects.requireNonNull(proofs);
+        if (!hasTls && peerLevel.isAtLeast(FeatureLevel.V3)) {
+            proven.startEncryption();
+        }
+        callbacks.agreed(context.channel(), node, peerLevel, requiresTls, process, proven);
         // The handshake is complete. Removing this decoder passes any bytes that it has already
         // buffered to the next handler in the pipeline.
         context.pipeline().remove(this);

@@ -2,6 +2,7 @@ package io.waystation.transport;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -22,6 +23,7 @@ import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Future;
@@ -56,6 +58,10 @@ final class Link extends ChannelInboundHandlerAdapter {
     private static final byte PING = 3;
 
     private static final byte PONG = 4;
+
+    /** The proof of a new cluster secret, which exists only from feature level 4. */
+    private static final byte PROOF = 5;
+
     private static final int CHANNELS_MAX = 4096;
     private static final int NAME_CHARS_MAX = 120;
 
@@ -95,6 +101,7 @@ final class Link extends ChannelInboundHandlerAdapter {
     private final @Nullable DirectWrites directWrites;
 
     private @Nullable PeerProcess process;
+    private @Nullable ProofExchange proofs;
     private @Nullable MessageCipher cipher;
     private @Nullable Future<?> heartbeatTask;
     private boolean isClosed;
@@ -138,9 +145,32 @@ final class Link extends ChannelInboundHandlerAdapter {
         process = identified;
     }
 
-    /** Sets the cipher for confidential channels, if they need one. Call it before the start. */
-    void encryptWith(@Nullable MessageCipher agreed) {
-        cipher = agreed;
+    /** Continues the handshake's exchange of proofs. Call it before the link is registered. */
+    void continueWith(ProofExchange proven) {
+        proofs = proven;
+        cipher = proven.cipher();
+    }
+
+    /** Returns the exchange of proofs. Thread-safe. */
+    ProofExchange proofs() {
+        return Objects.requireNonNull(proofs);
+    }
+
+    /**
+     * Proves this node's secret if it has changed, and closes the link if the peer's is retired.
+     */
+    void followSecrets() {
+        if (!proofs().isPeerAccepted()) {
+            close("its cluster secret was retired");
+        } else if (proofs().isProofDue()) {
+            proofs().prove(
+                            proof ->
+                                    control(
+                                            ByteBuffer.allocate(1 + proof.length)
+                                                    .put(PROOF)
+                                                    .put(proof)
+                                                    .flip()));
+        }
     }
 
     /**
@@ -174,6 +204,8 @@ final class Link extends ChannelInboundHandlerAdapter {
                                 HEARTBEAT_INTERVAL_MS,
                                 HEARTBEAT_INTERVAL_MS,
                                 TimeUnit.MILLISECONDS);
+        // The secrets may have changed during the handshake.
+        followSecrets();
         switchboard.endpoints().forEach(this::opened);
     }
 
@@ -265,6 +297,10 @@ final class Link extends ChannelInboundHandlerAdapter {
             control(ByteBuffer.wrap(new byte[] {PONG}));
         } else if (type == PONG && !pings.isEmpty()) {
             pings.remove().accept(true);
+        } else if (type == PROOF) {
+            if (!proofs().verify(ByteBufUtil.getBytes(message))) {
+                close("it has changed to an unknown cluster secret");
+            }
         } else {
             handleChannelControl(type, message);
         }

@@ -6,6 +6,8 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -16,7 +18,9 @@ import javax.crypto.spec.SecretKeySpec;
 /**
  * Encrypts the messages of confidential channels on one connection that has no TLS. An encrypted
  * message is a nonce of 12 bytes, followed by the AES-GCM ciphertext and its tag. The nonce is a
- * counter, which is safe because each connection and direction has its own key. Thread-safe.
+ * counter, which is safe because each connection and direction has its own key. Its last four bytes
+ * number that key, which changes with the cluster secret while earlier messages may still be
+ * queued. Thread-safe.
  */
 final class MessageCipher {
     private static final int NONCE_BYTES = 12;
@@ -25,8 +29,8 @@ final class MessageCipher {
     /** The number of bytes by which encryption lengthens a message. */
     static final int OVERHEAD_BYTES = NONCE_BYTES + TAG_BYTES;
 
-    private final SecretKeySpec sendKey;
-    private final SecretKeySpec receiveKey;
+    private final List<SecretKeySpec> sendKeys = new CopyOnWriteArrayList<>();
+    private final List<SecretKeySpec> receiveKeys = new CopyOnWriteArrayList<>();
     private final AtomicLong sent = new AtomicLong();
 
     // Creating a cipher and expanding its key costs as much as encrypting a heartbeat, so each
@@ -35,17 +39,30 @@ final class MessageCipher {
     private final AtomicReference<@Nullable Cipher> spareDecryptor = new AtomicReference<>();
 
     MessageCipher(byte[] sendKey, byte[] receiveKey) {
-        this.sendKey = new SecretKeySpec(sendKey, "AES");
-        this.receiveKey = new SecretKeySpec(receiveKey, "AES");
+        addSendKey(sendKey);
+        addReceiveKey(receiveKey);
+    }
+
+    void addSendKey(byte[] key) {
+        sendKeys.add(new SecretKeySpec(key, "AES"));
+    }
+
+    void addReceiveKey(byte[] key) {
+        receiveKeys.add(new SecretKeySpec(key, "AES"));
     }
 
     /** Encrypts a message without changing its position. */
     ByteBuffer encrypt(ByteBuffer message) {
-        byte[] nonce = ByteBuffer.allocate(NONCE_BYTES).putLong(sent.getAndIncrement()).array();
+        int key = sendKeys.size() - 1;
+        byte[] nonce =
+                ByteBuffer.allocate(NONCE_BYTES)
+                        .putLong(sent.getAndIncrement())
+                        .putInt(key)
+                        .array();
         ByteBuffer encrypted = ByteBuffer.allocate(message.remaining() + OVERHEAD_BYTES).put(nonce);
         try {
             Cipher cipher = take(spareEncryptor);
-            cipher.init(Cipher.ENCRYPT_MODE, sendKey, parameters(nonce));
+            cipher.init(Cipher.ENCRYPT_MODE, sendKeys.get(key), parameters(nonce));
             cipher.doFinal(message.duplicate(), encrypted);
             spareEncryptor.set(cipher);
         } catch (GeneralSecurityException e) {
@@ -66,9 +83,13 @@ final class MessageCipher {
         ByteBuffer message = ByteBuffer.allocate(encrypted.remaining() - OVERHEAD_BYTES);
         byte[] nonce = new byte[NONCE_BYTES];
         encrypted.get(nonce);
+        int key = ByteBuffer.wrap(nonce).getInt(Long.BYTES);
+        if (key < 0 || key >= receiveKeys.size()) {
+            throw new CorruptedFrameException("a message with an unknown key");
+        }
         try {
             Cipher cipher = take(spareDecryptor);
-            cipher.init(Cipher.DECRYPT_MODE, receiveKey, parameters(nonce));
+            cipher.init(Cipher.DECRYPT_MODE, receiveKeys.get(key), parameters(nonce));
             cipher.doFinal(encrypted, message);
             spareDecryptor.set(cipher);
         } catch (GeneralSecurityException e) {

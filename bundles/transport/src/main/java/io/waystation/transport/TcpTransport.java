@@ -23,6 +23,7 @@ import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.alarm.ReplicaAlarms;
 import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.transport.ChannelListener;
+import io.waystation.spi.transport.ClusterSecret;
 import io.waystation.spi.transport.NodeChannel;
 import io.waystation.spi.transport.NodeTransport;
 import io.waystation.spi.transport.PeerDirectory;
@@ -35,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -43,6 +45,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 
 /**
  * The transport of a cluster node. It accepts connections on one port and dials the other nodes.
@@ -94,7 +98,8 @@ public final class TcpTransport
             new AdaptiveRecvByteBufAllocator(4 << 10, 64 << 10, 512 << 10);
 
     private final ClusterNodes nodes;
-    private final Credentials credentials;
+    private final SecretStore secrets;
+    private final JoinRequests joins = new JoinRequests();
     private final int idleTimeoutMs;
     private final PeerChecks checks;
     private final EventLoopGroup threads =
@@ -116,13 +121,13 @@ public final class TcpTransport
     private TcpTransport(
             ClusterNodes nodes,
             InetSocketAddress address,
-            String secret,
+            SecretStore secrets,
             int idleTimeoutMs,
             PeerChecks checks) {
         this.nodes = nodes;
         this.checks = checks;
         this.idleTimeoutMs = idleTimeoutMs;
-        credentials = new Credentials(nodes.self(), secret);
+        this.secrets = secrets;
         listeningPort = address.getPort();
         ChannelFuture bound = bind(address).awaitUninterruptibly();
         if (!bound.isSuccess()) {
@@ -193,19 +198,23 @@ public final class TcpTransport
                         new Generations(0, null),
                         ReplicaAlarms.NONE);
         return start(
-                nodes, address, secret, idleTimeoutMs, new PeerChecks(peerLevels, tls, admission));
+                nodes,
+                address,
+                SecretStore.inMemory(secret),
+                idleTimeoutMs,
+                new PeerChecks(peerLevels, tls, admission));
     }
 
     static TcpTransport start(
             ClusterNodes nodes,
             InetSocketAddress address,
-            String secret,
+            SecretStore secrets,
             int idleTimeoutMs,
             PeerChecks checks) {
-        if (secret.isEmpty()) {
+        if (secrets.state().held().contains("")) {
             nodes.checkLoopback(address.getHostString());
         }
-        return new TcpTransport(nodes, address, secret, idleTimeoutMs, checks);
+        return new TcpTransport(nodes, address, secrets, idleTimeoutMs, checks);
     }
 
     private ChannelFuture bind(InetSocketAddress address) {
@@ -324,9 +333,7 @@ public final class TcpTransport
     private void initialize(
             Channel channel, @Nullable NodeId dialled, HandshakeCallbacks callbacks) {
         channel.pipeline()
-                .addLast(
-                        new Handshake(
-                                credentials, nodes, dialled, idleTimeoutMs, checks, callbacks));
+                .addLast(new Handshake(secrets, nodes, dialled, idleTimeoutMs, checks, callbacks));
     }
 
     /** Handles the result of one connection's handshake. */
@@ -345,6 +352,11 @@ public final class TcpTransport
         @Override
         public Greeting greeting() {
             return checks.admission().greeting(listeningPort, probe != null);
+        }
+
+        @Override
+        public void joinRequested(Channel channel, byte[] request) {
+            joins.accept(channel, request);
         }
 
         @Override
@@ -374,7 +386,7 @@ public final class TcpTransport
                 FeatureLevel supported,
                 boolean requiredTls,
                 @Nullable PeerProcess process,
-                @Nullable MessageCipher cipher) {
+                ProofExchange proofs) {
             unauthenticated.remove(channel);
             Link link =
                     new Link(
@@ -385,7 +397,7 @@ public final class TcpTransport
                             refusals,
                             () -> !requiredTls && checks.tls().isRequired());
             link.identify(process);
-            link.encryptWith(cipher);
+            link.continueWith(proofs);
             channel.pipeline()
                     .addLast(
                             new LengthFieldBasedFrameDecoder(
@@ -410,6 +422,40 @@ public final class TcpTransport
         public void refused(Channel channel, String reason) {
             refusals.add(channel, reason);
         }
+    }
+
+    /** Applies changes of the secret to the open connections. */
+    private final class LiveSecret implements ClusterSecret {
+
+        @Override
+        public Set<NodeId> peersWithOtherSecret() {
+            return registry.links().stream()
+                    .filter(link -> !link.proofs().hasPeerProven(secrets.state().current()))
+                    .map(Link::peer)
+                    .collect(Collectors.toSet());
+        }
+
+        @Override
+        public boolean advance(ClusterSecret.Step step, String secret) {
+            boolean isTaken = secrets.advance(step, secret);
+            runOnLoop(() -> registry.links().forEach(Link::followSecrets));
+            return isTaken;
+        }
+
+        @Override
+        public void serveJoins(UnaryOperator<byte[]> handler) {
+            joins.serve(handler);
+        }
+    }
+
+    @Override
+    public List<String> acceptedSecrets() {
+        return secrets.state().accepted();
+    }
+
+    @Override
+    public Optional<ClusterSecret> secret() {
+        return Optional.of(new LiveSecret());
     }
 
     /** Returns the bound port. */

@@ -12,6 +12,7 @@ import io.waystation.spi.env.NodeClock;
 import io.waystation.spi.env.ThreadEnvironment;
 import io.waystation.spi.tls.NodeTls;
 import io.waystation.spi.transport.ChannelListener;
+import io.waystation.spi.transport.ClusterSecret;
 import io.waystation.spi.transport.NodeChannel;
 import io.waystation.spi.transport.NodeTransport;
 import io.waystation.spi.transport.PeerDirectory;
@@ -35,6 +36,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -107,6 +109,7 @@ public final class TransportComponent
     private final NodeFeatures features;
     private final Generations generations;
     private final Admission admission;
+    private final SecretStore secrets;
     private final TlsService tls;
     private final NodeClock clock;
     private final TransportAlarms alarms = new TransportAlarms();
@@ -130,6 +133,10 @@ public final class TransportComponent
         Path data = Path.of(settings.data_folder());
         boolean isStandalone = settings.cluster_nodes().length == 0;
         this.problem = problem;
+        secrets =
+                isStandalone
+                        ? SecretStore.inMemory(settings.cluster_secret())
+                        : SecretStore.load(data, settings.cluster_secret());
         ThreadEnvironment environment =
                 new ThreadEnvironment((name, e) -> LOG.error("A task of {} failed", name, e));
         NodeClock machine = machineClock(settings);
@@ -148,6 +155,7 @@ public final class TransportComponent
                     connect(
                             settings,
                             features,
+                            secrets,
                             new PeerChecks(features.peers(), tls.peers(), admission));
             clock = ClusterClock.start(machine, transport, environment, alarms);
             features.start(transport);
@@ -181,7 +189,7 @@ public final class TransportComponent
     }
 
     private static TcpTransport connect(
-            Settings settings, NodeFeatures features, PeerChecks checks) {
+            Settings settings, NodeFeatures features, SecretStore secrets, PeerChecks checks) {
         ClusterNodes nodes =
                 ClusterNodes.parse(
                         new NodeId(settings.node_id()),
@@ -191,7 +199,7 @@ public final class TransportComponent
         return TcpTransport.start(
                 nodes,
                 new InetSocketAddress(settings.bind_address(), settings.transport_port()),
-                settings.cluster_secret(),
+                secrets,
                 TcpTransport.IDLE_TIMEOUT_MS,
                 checks);
     }
@@ -236,7 +244,9 @@ public final class TransportComponent
 
     @Override
     public List<ReplicaAlarm> alarms() {
-        return Stream.concat(alarms.list().stream(), tls.alarms().stream()).toList();
+        return Stream.of(alarms.list(), tls.alarms(), secrets.alarms())
+                .flatMap(List::stream)
+                .toList();
     }
 
     @Override
@@ -247,6 +257,16 @@ public final class TransportComponent
     @Override
     public int generation(NodeId node) {
         return generations.of(node);
+    }
+
+    @Override
+    public Optional<ClusterSecret> secret() {
+        return transport.secret();
+    }
+
+    @Override
+    public List<String> acceptedSecrets() {
+        return secrets.state().accepted();
     }
 
     @Override

@@ -120,7 +120,11 @@ final class ConfidentialChannelTest {
     }
 
     private static MessageCipher cipher(String secret, Side side, int hello, int peerHello) {
-        return new Credentials(N1, secret)
-                .cipher(side, new byte[] {(byte) hello}, new byte[] {(byte) peerHello});
+        Credentials credentials = new Credentials(N1, secret);
+        byte[] own = {(byte) hello};
+        byte[] peers = {(byte) peerHello};
+        return new MessageCipher(
+                credentials.messageKey(side, own, peers),
+                credentials.messageKey(side.other(), peers, own));
     }
 }

@@ -168,7 +168,7 @@ final class TopologyConsoleTest {
         nodes.await("n3 is forgotten", () -> nodes.query("n2", "node", "list").size() == 2);
     }
 
-    private static void awaitInSync(ThreeNodes nodes, int replicas) throws Exception {
+    static void awaitInSync(ThreeNodes nodes, int replicas) throws Exception {
         nodes.await(
                 replicas + " in sync",
                 () ->
@@ -182,7 +182,7 @@ final class TopologyConsoleTest {
                                                                 .isEmpty()));
     }
 
-    private static String consoleUrl(Path home) throws IOException {
+    static String consoleUrl(Path home) throws IOException {
         Properties settings = new Properties();
         settings.load(
                 new StringReader(Files.readString(home.resolve("etc/waystation.properties"))));

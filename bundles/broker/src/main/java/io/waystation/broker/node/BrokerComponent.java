@@ -92,11 +92,6 @@ public final class BrokerComponent {
     private boolean isClosed;
     private volatile SiteConfiguration site;
 
-    /** The setting {@code cluster.secret}. */
-    public @interface Secret {
-        String cluster_secret();
-    }
-
     /**
      * Opens the node's brokers and registers their services.
      *
@@ -106,7 +101,6 @@ public final class BrokerComponent {
     public BrokerComponent(
             BrokerSettings settings,
             ProtectionSettings protection,
-            Secret secret,
             BundleContext context,
             @Reference GroupStoreProvider stores,
             @Reference RouteRegistry registry,
@@ -133,7 +127,7 @@ public final class BrokerComponent {
                                 transport.clock()),
                         threads,
                         () -> site,
-                        new RelayKey(secret.cluster_secret()),
+                        new RelayKey(transport::acceptedSecrets),
                         dataSettings);
         try {
             GroupLayout layout = new GroupLayout(settings, topology, transport.features());

@@ -57,7 +57,8 @@ public abstract class RequestCommand extends ConsoleCommand {
         return Map.of();
     }
 
-    private JsonNode send(ApiClient client) {
+    /** Sends the request, and returns the response. */
+    protected final JsonNode send(ApiClient client) {
         String[] route = request.route().split(" ", 2);
         String method = isPreview() ? "GET" : route[0];
         String path = route[1];

@@ -5,6 +5,7 @@ import io.waystation.spi.access.ClientAccess;
 import io.waystation.spi.certificate.ClientCertificates;
 import io.waystation.spi.secret.KeyRing;
 import io.waystation.spi.site.SiteConfigurations;
+import io.waystation.spi.transport.ClusterSecret;
 
 import java.io.IOException;
 import java.nio.file.AccessMode;
@@ -113,6 +114,7 @@ public record Home(Path root) {
                     if (!Files.exists(target)
                             && !target.endsWith(MEMBERSHIP_FILE)
                             && !target.endsWith(CLIENT_KEYS_FILE)
+                            && !target.endsWith(ClusterSecret.FILE)
                             && !target.getFileName().toString().startsWith(KeyRing.FILE)
                             && !target.endsWith(SiteConfigurations.FILE)
                             && !target.endsWith(ClientCertificates.MARKER)

@@ -5,6 +5,8 @@ import io.waystation.launcher.config.SettingsEditor;
 import io.waystation.launcher.config.SettingsFile;
 import io.waystation.launcher.home.Home;
 import io.waystation.spi.file.DurableFiles;
+import io.waystation.spi.secret.KeyRing;
+import io.waystation.spi.transport.ClusterSecret;
 import io.waystation.store.lmdb.env.Directories;
 
 import java.io.IOException;
@@ -112,6 +114,7 @@ public record NodeReset(Home home) {
         removed.replaceAll((_, _) -> "");
         Settings unused = new SettingsEditor(home, Map.of()).applyWithoutFallback(removed);
         DurableFiles.delete(new RecordedSettings(home).file());
+        DurableFiles.delete(KeyRing.outside(home.data(), ClusterSecret.FILE));
     }
 
     /**

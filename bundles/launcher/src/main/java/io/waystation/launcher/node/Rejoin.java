@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 
 /**
  * Rebuilds the settings of a stopped node whose file is lost or outdated. It changes no data. A
@@ -27,6 +28,8 @@ import java.util.TreeMap;
  */
 public record Rejoin(Home home) {
     private static final String SECRET = "cluster.secret";
+    private static final String TICKET = "ticket";
+    private static final String REDEMPTION = "io.waystation.management.setup.OfflineRedemption";
 
     /**
      * Returns the validated changes to the settings file. An empty value restores the default.
@@ -67,7 +70,9 @@ public record Rejoin(Home home) {
             next.putAll(clusterSettings(token.get(), next));
         }
         next.putAll(given);
-        token.ifPresent(each -> adoptSecret(each, next));
+        if (token.isPresent()) {
+            next.put(SECRET, secret(token.get(), joinToken, text(next, DataOwner.NODE_ID)));
+        }
         if (owner.isMember() && token.isEmpty() && "".equals(next.get(SECRET))) {
             throw new StartException(
                     "The cluster secret is not stored with the data. Give the output of 'waystation"
@@ -100,14 +105,26 @@ public record Rejoin(Home home) {
         return new SettingsEditor(home, Map.of());
     }
 
-    private static void adoptSecret(JsonNode token, Map<String, String> settings) {
-        String name = text(settings, DataOwner.NODE_ID);
+    private static String secret(JsonNode token, String tokenText, String name) throws IOException {
         if (!texts(token, "names").contains(name)) {
             throw new StartException(
                     "The join token's cluster has no node %s; its nodes are %s"
                             .formatted(name, texts(token, "names")));
         }
-        settings.put(SECRET, token.path("settings").path(SECRET).asText());
+        return token.has(TICKET)
+                ? redeem(tokenText, name)
+                : token.path("settings").path(SECRET).asText();
+    }
+
+    @SuppressWarnings("unchecked")
+    private static String redeem(String token, String name) throws IOException {
+        try (OfflineBundles bundles = new OfflineBundles(ScratchDirectory.SYSTEM)) {
+            BinaryOperator<String> redemption =
+                    bundles.create(BinaryOperator.class, REDEMPTION, "waystation-management");
+            return redemption.apply(token, name);
+        } catch (IllegalArgumentException e) {
+            throw new StartException(String.valueOf(e.getMessage()), e);
+        }
     }
 
     /**
@@ -155,7 +172,7 @@ public record Rejoin(Home home) {
         } catch (IOException | IllegalArgumentException mayQuoteTheSecret) {
             token = MissingNode.getInstance();
         }
-        if (!token.path("settings").has(SECRET)) {
+        if (!token.path("settings").has(SECRET) && !token.has(TICKET)) {
             throw new StartException(
                     "The join token is invalid or incomplete: copy all of it from 'waystation node"
                             + " join-token'");

@@ -19,7 +19,9 @@ public enum OperationType {
     GROUP_DELETION,
     CLUSTER_BACKUP,
     NODE_BACKUP,
-    SITE_CHANGE;
+    SITE_CHANGE,
+    CLUSTER_SECRET_ROTATION,
+    SECRETS_KEY_ROTATION;
 
     private static final Lock STOPS_REPLICAS = new Lock("replicas", true);
     private static final Lock MOVES_REPLICAS = new Lock("replicas", false);
@@ -34,6 +36,8 @@ public enum OperationType {
             case DECOMMISSION -> List.of(MOVES_REPLICAS, new Lock("node/" + subject, true));
             case GROUP_DELETION -> List.of(new Lock("broker-group/" + subject, true));
             case CLUSTER_BACKUP -> List.of(new Lock("backups", true));
+            case CLUSTER_SECRET_ROTATION, SECRETS_KEY_ROTATION ->
+                    List.of(new Lock("secrets", true));
             // These must be possible during an incident, and their protocols admit one at a time.
             case NODE_BACKUP, SITE_CHANGE -> List.of();
         };
@@ -55,6 +59,10 @@ public enum OperationType {
             case CLUSTER_BACKUP -> Text.of("OPERATION_CLUSTER_BACKUP", "Cluster backup");
             case NODE_BACKUP -> Text.of("OPERATION_NODE_BACKUP", "Node backup of {0}", subject);
             case SITE_CHANGE -> Text.of("OPERATION_SITE_CHANGE", "Change of the sites");
+            case CLUSTER_SECRET_ROTATION ->
+                    Text.of("OPERATION_CLUSTER_SECRET_ROTATION", "Rotation of the cluster secret");
+            case SECRETS_KEY_ROTATION ->
+                    Text.of("OPERATION_SECRETS_KEY_ROTATION", "Rotation of the secrets key");
         };
     }
 }

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CountDownLatch;
@@ -129,11 +130,25 @@ final class KeyExchange implements SecretCipher.Peers, AutoCloseable {
     }
 
     /** Uses a recovered key on this node, and passes it on to the connected nodes. */
-    void adopt(SecretsKey key) {
+    void adopt(SecretsKey key, List<SecretsKey> previous) {
+        previous.forEach(ring::add);
         // A locked node may have created a key of its own, which the passphrase cannot recover.
         ring.select(key);
         cipher.announceFoundKeys();
         Map<String, Ids> unused = callAll(STORE, new Keys(List.of(key.export())));
+    }
+
+    /** Returns a key, which is fetched from the connected nodes if this one lacks it. */
+    Optional<SecretsKey> find(String id) {
+        if (ring.find(id).isEmpty()) {
+            fetch(List.of(id));
+        }
+        return ring.find(id);
+    }
+
+    /** Gives a node a key, and returns whether it has fsynced it. */
+    boolean storeOn(String node, SecretsKey key) {
+        return calls.call(node, STORE, new Keys(List.of(key.export()))).ids().contains(key.id());
     }
 
     /** Returns the state of every node, in the order of their ids. */
@@ -190,7 +205,10 @@ final class KeyExchange implements SecretCipher.Peers, AutoCloseable {
 
     /** Looks for the missing keys once, in the key files of this and all connected nodes. */
     void fetchMissing() {
-        List<String> missing = List.copyOf(cipher.missingKeys());
+        fetch(List.copyOf(cipher.missingKeys()));
+    }
+
+    private void fetch(List<String> missing) {
         callAll(FETCH, new Ids(missing))
                 .forEach(
                         (node, response) -> {

@@ -91,6 +91,8 @@ public final class NodeSecrets implements NodeAlarmSource {
         cipher = exchange.cipher();
         reader = cipher.reader(this::reopen);
         exchange.serve(this::state);
+        KeyUse.serve(calls, data, ring);
+        transport.secret().ifPresent(secret -> SecretRollout.serve(calls, secret));
         controller = new Controller(context).keyValues("the key of the stored secrets");
         subscription =
                 settings.cluster_nodes().length == 0

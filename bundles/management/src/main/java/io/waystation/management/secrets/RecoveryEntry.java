@@ -40,14 +40,13 @@ record RecoveryEntry(long setMs, int iterations, String salt, String encryptedKe
     /** Returns the stored entry, or empty if no passphrase is set. */
     static Optional<RecoveryEntry> in(SecretView view) {
         return Optional.ofNullable(view.stored().values().get(SecretEntries.RECOVERY))
-                .map(text -> text.split(" ", -1))
-                .map(
-                        fields ->
-                                new RecoveryEntry(
-                                        Long.parseLong(fields[0]),
-                                        Integer.parseInt(fields[1]),
-                                        fields[2],
-                                        fields[3]));
+                .map(RecoveryEntry::decode);
+    }
+
+    static RecoveryEntry decode(String text) {
+        String[] fields = text.split(" ", -1);
+        return new RecoveryEntry(
+                Long.parseLong(fields[0]), Integer.parseInt(fields[1]), fields[2], fields[3]);
     }
 
     String encode() {

@@ -117,7 +117,7 @@ public final class Secrets {
                 RecoveryEntry.of(key, passphrase, System.currentTimeMillis()).encode());
     }
 
-    private static void checkLength(String passphrase, int charsMin) {
+    static void checkLength(String passphrase, int charsMin) {
         if (passphrase.length() > PASSPHRASE_CHARS_MAX
                 || RecoveryEntry.normalize(passphrase).length() < charsMin) {
             throw Rejection.PASSPHRASE_LENGTH.exception(PASSPHRASE_CHARS_MIN, PASSPHRASE_CHARS_MAX);
@@ -137,12 +137,13 @@ public final class Secrets {
                 () -> {
                     checkLength(passphrase, 1);
                     store.refreshIfPossible();
-                    node.exchange()
-                            .adopt(
-                                    RecoveryEntry.in(store.view())
-                                            .orElseThrow(Rejection.NO_PASSPHRASE::exception)
-                                            .open(passphrase)
-                                            .orElseThrow(Rejection.WRONG_PASSPHRASE::exception));
+                    SecretView view = store.view();
+                    SecretsKey key =
+                            RecoveryEntry.in(view)
+                                    .orElseThrow(Rejection.NO_PASSPHRASE::exception)
+                                    .open(passphrase)
+                                    .orElseThrow(Rejection.WRONG_PASSPHRASE::exception);
+                    node.exchange().adopt(key, PreviousKeys.in(view, key));
                     return readStatus();
                 });
     }
@@ -246,6 +247,7 @@ public final class Secrets {
         if (view.unreadable().contains(SecretEntries.KEY_ID)) {
             changes.put(SecretEntries.KEY_ID, "");
             changes.put(SecretEntries.RECOVERY, "");
+            changes.put(SecretEntries.PREVIOUS_KEYS, "");
         }
         return changes;
     }

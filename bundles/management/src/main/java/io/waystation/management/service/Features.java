@@ -38,10 +38,12 @@ import io.waystation.management.resilience.ResilienceFeature;
 import io.waystation.management.restore.RestoreFeature;
 import io.waystation.management.retention.RetentionActions;
 import io.waystation.management.retention.TopicRetentionActions;
+import io.waystation.management.secrets.RotationFeature;
 import io.waystation.management.secrets.SecretsFeature;
 import io.waystation.management.settings.EffectiveSettings;
 import io.waystation.management.settings.GroupSettings;
 import io.waystation.management.settings.NodeSettings;
+import io.waystation.management.setup.JoinTokens;
 import io.waystation.management.setup.NodeReplacement;
 import io.waystation.management.setup.NodeSetup;
 import io.waystation.management.setup.NodeSetupApi;
@@ -70,6 +72,7 @@ public final class Features {
                     new AlertFeature(),
                     new SamplingFeature(),
                     new OperationsFeature(),
+                    new RotationFeature(),
                     new BackupFeature(),
                     new ClusterBackupFeature(),
                     new RestoreFeature(),
@@ -83,7 +86,10 @@ public final class Features {
                     ManagementFeature.of(BrokerGroups.class, BrokerGroupsApi.class, Voters.class),
                     ManagementFeature.of(Nodes.class, Zones.class, NodesApi.class),
                     ManagementFeature.of(
-                            NodeSetup.class, NodeSetupApi.class, NodeReplacement.class),
+                            NodeSetup.class,
+                            NodeSetupApi.class,
+                            JoinTokens.class,
+                            NodeReplacement.class),
                     ManagementFeature.of(ClusterConfiguration.class, ConfigurationApi.class),
                     ManagementFeature.of(
                             NodeSettings.class, GroupSettings.class, EffectiveSettings.class),

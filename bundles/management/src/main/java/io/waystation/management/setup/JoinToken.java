@@ -1,5 +1,6 @@
 package io.waystation.management.setup;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
@@ -10,6 +11,8 @@ import io.waystation.spi.settings.ValueType;
 import io.waystation.spi.text.Text;
 import io.waystation.spi.topology.NodeInfo;
 import io.waystation.spi.topology.Topology;
+
+import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.util.Base64;
@@ -28,19 +31,22 @@ import java.util.stream.Stream;
  * @param nameServers the name server addresses, as {@code host:port}
  * @param exchanges the addresses at which name servers exchange routes, as {@code host:port}
  * @param names the node names that are already in use
+ * @param ticket obtains the cluster secret; null if the settings contain it
  */
 record JoinToken(
         Map<String, String> settings,
         List<String> nodes,
         List<String> nameServers,
         List<String> exchanges,
-        List<String> names) {
+        List<String> names,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Ticket ticket) {
 
     static final Text INVALID =
             Text.of(
                             "JOIN_TOKEN_INVALID",
                             "The join token is invalid or incomplete: copy all of it from Add node"
-                                + " in the cluster's console, or from 'waystation node join-token'")
+                                    + " in the cluster's console, or from 'waystation join-token"
+                                    + " create'")
                     .at("invitation");
 
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -68,7 +74,8 @@ record JoinToken(
                 topology.nameServers(nameServers),
                 topology.routeExchanges(exchanges),
                 Stream.concat(names.stream(), topology.removedNodes().stream().map(NodeId::value))
-                        .toList());
+                        .toList(),
+                ticket);
     }
 
     /** Returns a copy with which a new machine takes over a node's name and zone. */
@@ -82,7 +89,27 @@ record JoinToken(
                 nodes,
                 without(nameServers, node.endpoints().nameServer()),
                 without(exchanges, node.endpoints().routeExchange()),
-                names);
+                names,
+                ticket);
+    }
+
+    /** Returns a copy that has a ticket in place of the cluster secret. */
+    JoinToken with(Ticket issued) {
+        Map<String, String> rest = new TreeMap<>(settings);
+        rest.remove(NodePlan.SECRET);
+        return new JoinToken(rest, nodes, nameServers, exchanges, names, issued);
+    }
+
+    Ticket requireTicket() {
+        if (ticket == null) {
+            throw Reason.INVALID
+                    .because(
+                            "JOIN_TOKEN_PERMANENT",
+                            "This needs an expiring join token: create one in the console, or with"
+                                    + " 'waystation join-token create'")
+                    .at("invitation");
+        }
+        return ticket;
     }
 
     private static List<String> without(List<String> addresses, String lost) {

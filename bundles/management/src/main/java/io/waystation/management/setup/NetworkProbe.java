@@ -1,5 +1,6 @@
 package io.waystation.management.setup;
 
+import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.spi.text.Text;
 
@@ -51,6 +52,12 @@ final class NetworkProbe {
                                                 + " here, and that the firewall allows this port",
                                         String.join(", ", seeds(token)))
                                 .at("invitation"));
+            } else if (token.ticket() != null) {
+                try {
+                    token.ticket().verify();
+                } catch (ManagementException e) {
+                    problems.put(SetupCheck.JOIN_TOKEN, e.text());
+                }
             }
         }
         return problems;
@@ -94,14 +101,15 @@ final class NetworkProbe {
         return token.endpoints().stream().limit(SEED_NODES_MAX).toList();
     }
 
-    private static Optional<String> connect(String endpoint) {
+    static InetSocketAddress resolve(String endpoint) {
         int colon = endpoint.lastIndexOf(':');
+        return new InetSocketAddress(
+                endpoint.substring(0, colon), Integer.parseInt(endpoint.substring(colon + 1)));
+    }
+
+    private static Optional<String> connect(String endpoint) {
         try (Socket socket = new Socket()) {
-            socket.connect(
-                    new InetSocketAddress(
-                            endpoint.substring(0, colon),
-                            Integer.parseInt(endpoint.substring(colon + 1))),
-                    CONNECT_TIMEOUT_MS);
+            socket.connect(resolve(endpoint), CONNECT_TIMEOUT_MS);
             return Optional.of(socket.getLocalAddress().getHostAddress());
         } catch (IOException unreachable) {
             return Optional.empty();

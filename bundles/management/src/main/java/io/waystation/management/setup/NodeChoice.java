@@ -23,7 +23,7 @@ public record NodeChoice(
         return NodePlan.isLocal(address);
     }
 
-    /** Omits the join token, which contains the cluster secret. */
+    /** Omits the join token, which admits to the cluster. */
     @Override
     public String toString() {
         return "NodeChoice[%s, %s, %s, %s]".formatted(name, zone, address, strategy);

@@ -201,7 +201,7 @@ record NodePlan(Map<String, String> now) {
                         list(GROUPS).stream()
                                 .map(group -> group.replaceAll("@.*", "@" + ids.getFirst()))
                                 .toList()));
-        return new JoinToken(settings, first, list(NAME_SERVERS), exchanges(), names);
+        return new JoinToken(settings, first, list(NAME_SERVERS), exchanges(), names, null);
     }
 
     private List<String> exchanges() {

@@ -34,14 +34,17 @@ public final class NodeReplacement {
 
     private final TopologyAccess access;
     private final NodeSetup setup;
+    private final JoinTokens tokens;
     private final BundleContext container;
 
-    /** The join token for the new machine, which contains the cluster secret, and its effects. */
+    /** The join token for the new machine, which expires after a day, and its effects. */
     public record ReplacementToken(String joinToken, List<Step> steps) {}
 
-    public NodeReplacement(TopologyAccess access, NodeSetup setup, BundleContext container) {
+    public NodeReplacement(
+            TopologyAccess access, NodeSetup setup, JoinTokens tokens, BundleContext container) {
         this.access = access;
         this.setup = setup;
+        this.tokens = tokens;
         this.container = container;
     }
 
@@ -71,7 +74,13 @@ public final class NodeReplacement {
                                                             access.calls()
                                                                     .isReachable(voter.value()))
                                             .replacing(node, transport().generation(node.id()) + 1);
-                            return new ReplacementToken(token.text(), steps);
+                            return new ReplacementToken(
+                                    tokens.issue(
+                                                    JoinTokens.newId(),
+                                                    token,
+                                                    JoinTokens.DEFAULT_MINUTES)
+                                            .joinToken(),
+                                    steps);
                         });
     }
 

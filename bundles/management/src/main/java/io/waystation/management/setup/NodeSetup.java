@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -46,13 +47,16 @@ public final class NodeSetup {
     private final LocalNode self;
     private final Path data;
     private final NodeTls tls;
+    private final IssuedTokens issued;
 
     public NodeSetup(
             ActionContext context,
             Controller controller,
             LocalSettings settings,
             LocalNode self,
-            NodeTls tls) {
+            NodeTls tls,
+            IssuedTokens issued) {
+        this.issued = issued;
         this.tls = tls;
         this.context = context;
         this.controller = controller;
@@ -116,8 +120,15 @@ public final class NodeSetup {
                 () -> {
                     Map<String, String> changes = new TreeMap<>(changes(desired));
                     changes.computeIfPresent(NodePlan.SECRET, (key, secret) -> "***");
+                    ticket(desired).ifPresent(_ -> changes.put(NodePlan.SECRET, "***"));
                     return changes;
                 });
+    }
+
+    private static Optional<Ticket> ticket(NodeChoice desired) {
+        return Optional.of(desired)
+                .filter(NodeChoice::joins)
+                .map(choice -> JoinToken.of(choice.joinToken()).ticket());
     }
 
     private Map<String, String> changes(NodeChoice desired) {
@@ -150,7 +161,14 @@ public final class NodeSetup {
                     if (isStandalone() && !desired.joins()) {
                         tls.admin().createAuthority();
                     }
-                    Map<String, String> after = settings.change(changes(desired));
+                    Map<String, String> changes = new TreeMap<>(changes(desired));
+                    ticket(desired)
+                            .ifPresent(
+                                    ticket ->
+                                            changes.put(
+                                                    NodePlan.SECRET,
+                                                    ticket.redeem(desired.name())));
+                    Map<String, String> after = settings.change(changes);
                     if (desired.joins()) {
                         FormerStandaloneGroup.markPending(
                                 data, new NodePlan(after).of("broker.group"));
@@ -168,7 +186,8 @@ public final class NodeSetup {
 
     /**
      * Returns a join token, which another node passes as its {@link NodeChoice#joinToken} to join
-     * this cluster. The token contains the cluster secret.
+     * this cluster. Unlike those of {@link JoinTokens}, it contains the cluster secret, and is
+     * valid until that is rotated.
      *
      * @throws ManagementException INVALID on a standalone node
      */
@@ -186,7 +205,10 @@ public final class NodeSetup {
                         .filter(isSeed)
                         .map(node -> node + "@" + addresses.get(node.value()))
                         .toList();
-        return plan().joinToken(voters, List.copyOf(addresses.keySet()))
+        Map<String, String> now = new TreeMap<>(settings.read());
+        now.put(NodePlan.SECRET, issued.secret());
+        return new NodePlan(now)
+                .joinToken(voters, List.copyOf(addresses.keySet()))
                 .updatedFrom(view.state().topology());
     }
 }

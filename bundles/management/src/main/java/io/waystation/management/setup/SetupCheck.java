@@ -9,6 +9,6 @@ public enum SetupCheck {
     ADDRESS,
     /** The address belongs to this machine. Omit this check behind NAT or in a container. */
     OWN_ADDRESS,
-    /** The join token, if there is one, is complete, and its cluster can be reached. */
+    /** The join token, if there is one, is complete and valid, and its cluster can be reached. */
     JOIN_TOKEN
 }

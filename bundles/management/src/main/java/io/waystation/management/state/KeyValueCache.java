@@ -115,6 +115,13 @@ public final class KeyValueCache implements AutoCloseable {
         Optional<Subscription> unused = subscription();
     }
 
+    /** Returns whether it follows the cluster's store, which a restore delays. */
+    public boolean isStarted() {
+        synchronized (subscriptionLock) {
+            return subscription.isPresent();
+        }
+    }
+
     private Optional<Subscription> subscription() {
         synchronized (subscriptionLock) {
             if (subscription.isEmpty()) {

@@ -142,6 +142,7 @@ public final class SecretCipher {
         Set<String> unreadable = new HashSet<>();
         Set<String> missing = new TreeSet<>();
         plain.remove(SecretEntries.RECOVERY);
+        plain.remove(SecretEntries.PREVIOUS_KEYS);
         plain.remove(SecretEntries.KEY_ID);
         String keyId = stored.values().get(SecretEntries.KEY_ID);
         if (keyId != null && load(keyId, missing).isEmpty()) {

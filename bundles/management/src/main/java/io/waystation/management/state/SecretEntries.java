@@ -12,6 +12,9 @@ public final class SecretEntries {
     /** The entry with the cluster's key, encrypted with the recovery passphrase. */
     public static final String RECOVERY = "secrets.recovery";
 
+    /** The entry with the keys that rotations have replaced, encrypted with the cluster's key. */
+    public static final String PREVIOUS_KEYS = "secrets.previous";
+
     /**
      * An entry that is never stored. It appears in place of the secret entries while a node cannot
      * decrypt them, so that a copy of the values, such as a backup, shows that it is incomplete.

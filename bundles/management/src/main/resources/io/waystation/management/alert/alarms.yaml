@@ -371,7 +371,7 @@
     title: 重复的节点被拒绝
     remedy: 请使用加入令牌添加节点，不要复制节点。
   page: nodes
-  command: waystation node join-token
+  command: waystation join-token create
   manual: cluster.md#node-identity
 
 - name: MEMBERSHIP_NOT_RECORDED
@@ -1285,6 +1285,20 @@
     remedy: 请检查文件权限和磁盘。
   page: secrets
   manual: secrets.md
+
+- name: SECRET_ROTATION_UNFINISHED
+  severity: warning
+  scope: node
+  condition: a rotation has stopped halfway for 30 s, so the node still accepts the previous cluster secret
+  en:
+    title: Rotation unfinished
+    remedy: Start the missing nodes, or rotate the cluster secret again and exclude them.
+  zh:
+    title: 密钥轮换未完成
+    remedy: 请启动缺失的节点，或重新轮换集群密钥并排除它们。
+  page: secrets
+  command: waystation secrets rotate-cluster-secret
+  manual: rotation.md#interruptions
 
 - name: SECRETS_DISCARDED
   severity: warning

@@ -8,6 +8,8 @@ import io.waystation.spi.tls.NodeTls;
 
 import org.osgi.annotation.versioning.ProviderType;
 
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -76,6 +78,20 @@ public interface NodeTransport {
      */
     default int failureDetectionMs() {
         return DEFAULT_FAILURE_DETECTION_MS;
+    }
+
+    /** Returns the means to change the cluster secret, or empty if this transport has no port. */
+    default Optional<ClusterSecret> secret() {
+        return Optional.empty();
+    }
+
+    /**
+     * Returns the cluster secrets that a peer may prove, starting with the one that this node
+     * proves. There are several only during a rotation. An empty string stands for no secret.
+     * Non-blocking.
+     */
+    default List<String> acceptedSecrets() {
+        return List.of("");
     }
 
     /** Returns this node's TLS service. */

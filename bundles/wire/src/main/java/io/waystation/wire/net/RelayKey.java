@@ -12,6 +12,9 @@ import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.Base64;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Supplier;
 
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
@@ -19,7 +22,7 @@ import javax.crypto.spec.SecretKeySpec;
 /**
  * Lets a node that relays a client's requests tell a server that client's address. The address is
  * in the first request of a connection, with a proof that the sender knows the cluster's secret.
- * Without a secret, only connections from the server's own machine are believed. Immutable.
+ * Without a secret, only connections from the server's own machine are believed. Thread-safe.
  */
 public final class RelayKey {
     private static final String HOST = "waystationClientHost";
@@ -27,7 +30,7 @@ public final class RelayKey {
     private static final String PROOF = "waystationClientProof";
     private static final String ALGORITHM = "HmacSHA256";
 
-    private final String secret;
+    private final Supplier<List<String>> secrets;
 
     /**
      * Creates a key.
@@ -35,7 +38,16 @@ public final class RelayKey {
      * @param secret the cluster's secret; empty if it has none
      */
     public RelayKey(String secret) {
-        this.secret = secret;
+        this(() -> Collections.singletonList(secret));
+    }
+
+    /**
+     * Creates a key that follows a rotation.
+     *
+     * @param secrets supplies the accepted secrets, starting with the one to prove
+     */
+    public RelayKey(Supplier<List<String>> secrets) {
+        this.secrets = secrets;
     }
 
     /** Adds a client's address to a request, which must be the first of its connection. */
@@ -43,7 +55,7 @@ public final class RelayKey {
         String host = Base64.getEncoder().encodeToString(client.getAddress().getAddress());
         return request.add(HOST, host)
                 .add(PORT, client.getPort())
-                .add(PROOF, proof(host, client.getPort()));
+                .add(PROOF, proof(secrets.get().get(0), host, client.getPort()));
     }
 
     /** Returns the proven address in a connection's first request, or null if it has none. */
@@ -57,10 +69,11 @@ public final class RelayKey {
         boolean isLocal =
                 peer.getAddress().isLoopbackAddress()
                         || peer.getAddress().equals(local.getAddress());
-        boolean isProven =
-                MessageDigest.isEqual(
-                        bytes(proof(host, port)), bytes(request.optionalText(PROOF, "")));
-        if (!isProven || (secret.isEmpty() && !isLocal)) {
+        byte[] given = bytes(request.optionalText(PROOF, ""));
+        if (secrets.get().stream()
+                .filter(secret -> isLocal || !secret.isEmpty())
+                .noneMatch(
+                        secret -> MessageDigest.isEqual(bytes(proof(secret, host, port)), given))) {
             return null;
         }
         try {
@@ -71,7 +84,7 @@ public final class RelayKey {
         }
     }
 
-    private String proof(String host, int port) {
+    private static String proof(String secret, String host, int port) {
         try {
             Mac mac = Mac.getInstance(ALGORITHM);
             mac.init(new SecretKeySpec(bytes("relayed client " + secret), ALGORITHM));

@@ -9,6 +9,7 @@ import io.waystation.wire.RequestCode;
 import org.junit.jupiter.api.Test;
 
 import java.net.InetSocketAddress;
+import java.util.Arrays;
 
 /** Tests whose word a server takes for a client's address. No connection is opened. */
 final class RelayKeyTest {
@@ -19,6 +20,13 @@ final class RelayKeyTest {
     private static RemotingCommand relayed(String secret) {
         return new RelayKey(secret)
                 .addClient(RemotingCommand.request(RequestCode.HEART_BEAT), CLIENT);
+    }
+
+    @Test
+    void acceptsBothSecretsDuringARotation() {
+        RelayKey key = new RelayKey(() -> Arrays.asList("old", "new"));
+        assertEquals(CLIENT, key.client(relayed("old"), OTHER_NODE, SERVER));
+        assertEquals(CLIENT, key.client(relayed("new"), OTHER_NODE, SERVER));
     }
 
     @Test

@@ -168,6 +168,10 @@ public final class SiteNodes implements AutoCloseable {
         return "127.0.0.1:" + port(name, offset);
     }
 
+    String brokerAddress(String name) {
+        return address(name, BROKER);
+    }
+
     String linkAddress(String name) {
         return address(name, LINK);
     }

@@ -70,6 +70,7 @@ public final class OperationsView extends LiveView<List<Operation>> {
             case REPAIR, GROUP_DELETION -> "broker-groups";
             case CLUSTER_BACKUP, NODE_BACKUP -> "backups";
             case SITE_CHANGE -> "sites";
+            case CLUSTER_SECRET_ROTATION, SECRETS_KEY_ROTATION -> "secrets";
         };
     }
 

@@ -6,6 +6,8 @@ import com.vaadin.flow.component.html.Paragraph;
 import com.vaadin.flow.component.textfield.PasswordField;
 import com.vaadin.flow.router.Route;
 
+import io.waystation.management.operation.Operation;
+import io.waystation.management.secrets.Rotations;
 import io.waystation.management.secrets.Secrets;
 import io.waystation.management.secrets.SecretsStatus;
 import io.waystation.management.service.Operator;
@@ -14,14 +16,15 @@ import io.waystation.webapp.ui.Form;
 import io.waystation.webapp.ui.Formats;
 import io.waystation.webapp.ui.LiveView;
 import io.waystation.webapp.ui.MainLayout;
+import io.waystation.webapp.ui.Panel;
 import io.waystation.webapp.ui.Status;
 
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** The encryption of stored secrets: each node's key, and the recovery passphrase. */
+/** The encryption of stored secrets: each node's key, the recovery passphrase, and rotations. */
 @Route(value = "secrets", layout = MainLayout.class)
-public final class SecretsView extends LiveView<SecretsStatus> {
+public final class SecretsView extends LiveView<SecretsView.Data> {
     private static final long serialVersionUID = 1;
 
     private final Paragraph summary = new Paragraph();
@@ -32,6 +35,10 @@ public final class SecretsView extends LiveView<SecretsStatus> {
     private final Button unlock;
     private final Button discard;
     private final Button dismiss;
+    private final RotationPanel rotation = new RotationPanel(this);
+
+    /** The displayed data. */
+    public record Data(SecretsStatus status, List<Operation> rotations) {}
 
     public SecretsView() {
         super("secrets.title");
@@ -45,7 +52,12 @@ public final class SecretsView extends LiveView<SecretsStatus> {
         unlock = action(Secrets.UNLOCK_SECRETS, "unlock-secrets", this::unlock);
         discard = action(Secrets.DISCARD_SECRETS, "discard-secrets", this::discard);
         dismiss = action(Secrets.DISMISS_DISCARDED_SECRETS, "dismiss-discarded", this::dismiss);
-        add(summary, discarded, recovery, grid);
+        add(
+                summary,
+                discarded,
+                recovery,
+                Panel.row(new Panel(getTranslation("secrets.rotation.title"), rotation)),
+                grid);
     }
 
     private void configureGrid() {
@@ -66,12 +78,17 @@ public final class SecretsView extends LiveView<SecretsStatus> {
     }
 
     @Override
-    public SecretsStatus fetch(Operator operator) {
-        return operator.secrets().status();
+    public Data fetch(Operator operator) {
+        return new Data(operator.secrets().status(), operator.feature(Rotations.class).latest());
     }
 
     @Override
-    public void show(SecretsStatus status) {
+    public void show(Data data) {
+        show(data.status());
+        rotation.show(data.status(), data.rotations());
+    }
+
+    private void show(SecretsStatus status) {
         List<String> locked =
                 status.nodes().stream()
                         .filter(node -> node.state() == SecretsStatus.State.LOCKED)

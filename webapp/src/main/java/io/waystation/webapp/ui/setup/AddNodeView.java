@@ -17,6 +17,7 @@ import io.waystation.management.resilience.GrowthProgress.NodeProgress;
 import io.waystation.management.resilience.GrowthProgress.Stage;
 import io.waystation.management.resilience.Resilience;
 import io.waystation.management.service.Operator;
+import io.waystation.management.setup.JoinTokens;
 import io.waystation.management.setup.NodeSetup;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.CopyButton;
@@ -26,6 +27,7 @@ import io.waystation.webapp.ui.Panel;
 import io.waystation.webapp.ui.resilience.RepairForm;
 import io.waystation.webapp.ui.resilience.ResiliencePanel;
 
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -46,6 +48,7 @@ public final class AddNodeView extends LiveView<AddNodeView.Data> {
     private final ResiliencePanel check = new ResiliencePanel(this, 1);
     private final JoinTokenPanel token = new JoinTokenPanel(this);
     private final Panel joining = new Panel(getTranslation("growth.join"), token);
+    private final JoinTokenList tokens = new JoinTokenList(this);
     private final AtomicBoolean isRepairing = new AtomicBoolean();
     private final Button createCluster = button("create-cluster", SetupWizardView::createCluster);
     private final Button repair =
@@ -59,7 +62,11 @@ public final class AddNodeView extends LiveView<AddNodeView.Data> {
      * @param nameServers the addresses for clients; empty until the cluster is resilient
      * @param wasRepairing whether a repair was running when the progress was read
      */
-    public record Data(GrowthProgress progress, String nameServers, boolean wasRepairing) {}
+    public record Data(
+            GrowthProgress progress,
+            String nameServers,
+            boolean wasRepairing,
+            List<JoinTokens.Summary> tokens) {}
 
     public AddNodeView() {
         super("growth.title");
@@ -78,7 +85,8 @@ public final class AddNodeView extends LiveView<AddNodeView.Data> {
                                 createCluster,
                                 repair,
                                 clients),
-                        Panel.row(new Panel(getTranslation("growth.progress"), progress), joining));
+                        Panel.row(new Panel(getTranslation("growth.progress"), progress), joining),
+                        tokens);
         content.setId("growth");
         content.setPadding(false);
         add(content);
@@ -99,7 +107,10 @@ public final class AddNodeView extends LiveView<AddNodeView.Data> {
         return new Data(
                 growth,
                 growth.stage() == Stage.RESILIENT ? operator.status().nameServers() : "",
-                wasRepairing);
+                wasRepairing,
+                operator.may(JoinTokens.SEE_JOIN_TOKENS)
+                        ? operator.feature(JoinTokens.class).list()
+                        : List.of());
     }
 
     @Override
@@ -110,6 +121,7 @@ public final class AddNodeView extends LiveView<AddNodeView.Data> {
                         ? Stage.CATCHING_UP
                         : growth.stage();
         progress.show(growth);
+        tokens.show(data.tokens());
         advice.setText(getTranslation("growth.stage." + stage));
         showFindings(growth);
         nameServers.setText(data.nameServers());

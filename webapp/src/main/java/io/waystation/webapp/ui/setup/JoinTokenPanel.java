@@ -7,6 +7,7 @@ import com.vaadin.flow.component.html.OrderedList;
 import com.vaadin.flow.component.html.Paragraph;
 import com.vaadin.flow.component.textfield.TextArea;
 
+import io.waystation.management.setup.JoinTokens;
 import io.waystation.management.setup.NodeChoice;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.CopyButton;
@@ -21,7 +22,7 @@ public final class JoinTokenPanel extends Div {
     private final ConsoleView view;
     private final TextArea token = new TextArea(getTranslation("join.token"));
     private final Paragraph loopback = new Paragraph();
-    private final Button create;
+
     private final CopyButton copy;
     private final Div created;
     private List<String> nodes = List.of();
@@ -43,9 +44,7 @@ public final class JoinTokenPanel extends Div {
         copy = new CopyButton(token);
         created = new Div(token, copy, loopback);
         created.setVisible(false);
-        create =
-                view.button(
-                        "create-join-token", () -> show(view.operator().setup().createJoinToken()));
+        Button create = view.button("create-join-token", this::create);
         OrderedList steps = new OrderedList();
         steps.addClassName("steps");
         steps.getStyle().set("margin-bottom", ".5rem");
@@ -61,13 +60,24 @@ public final class JoinTokenPanel extends Div {
         return panel;
     }
 
+    private void create() {
+        JoinTokens tokens = view.operator().feature(JoinTokens.class);
+        boolean expires = tokens.isAvailable();
+        token.setHelperText(
+                getTranslation(expires ? "growth.tokenHelp" : "growth.permanentTokenHelp"));
+        show(
+                expires
+                        ? tokens.create(JoinTokens.DEFAULT_MINUTES).joinToken()
+                        : view.operator().setup().createJoinToken());
+    }
+
     private void show(String joinToken) {
         token.setValue(joinToken);
         NodeChoice own = view.operator().setup().current();
         loopback.setText(getTranslation("growth.loopback", own.address()));
         loopback.setVisible(own.staysOnLoopback());
         copy.reset();
-        showToken(true);
+        created.setVisible(true);
     }
 
     /** Discards the token when the nodes change, because it lists the names that are in use. */
@@ -75,12 +85,7 @@ public final class JoinTokenPanel extends Div {
         if (!current.equals(nodes)) {
             nodes = current;
             token.clear();
-            showToken(false);
+            created.setVisible(false);
         }
-    }
-
-    private void showToken(boolean isShown) {
-        created.setVisible(isShown);
-        create.setVisible(!isShown);
     }
 }

@@ -5,10 +5,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.waystation.apiclient.ApiClient;
 import io.waystation.launcher.cli.CommandGroup;
 import io.waystation.launcher.cli.ConsoleCommand;
+import io.waystation.launcher.cli.OperationWait;
 import io.waystation.launcher.cli.Request;
 import io.waystation.launcher.cli.RequestCommand;
 import io.waystation.launcher.home.StartException;
 import io.waystation.launcher.node.StoredBackups;
+
+import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -22,11 +25,14 @@ import java.util.Map;
 /** The {@code waystation secrets} command, which manages the key of the stored secrets. */
 @Command(
         name = "secrets",
-        description = "Shows and recovers the key that encrypts stored secrets.",
+        description =
+                "Manages the key that encrypts stored secrets, and rotates the cluster secret.",
         subcommands = {
             SecretsCommand.Status.class,
             SecretsCommand.SetPassphrase.class,
             SecretsCommand.Unlock.class,
+            SecretsCommand.RotateKey.class,
+            SecretsCommand.RotateClusterSecret.class,
             SecretsCommand.Discard.class,
             SecretsCommand.Dismiss.class
         })
@@ -72,6 +78,60 @@ public final class SecretsCommand extends CommandGroup {
             show(this, client.post("/secrets/unlock", body()));
         }
     }
+
+    /** A command that starts a rotation, and waits for it. */
+    abstract static class RotateCommand extends RequestCommand {
+        @Option(
+                names = "--exclude",
+                paramLabel = "NODE",
+                description =
+                        "An unreachable node not to wait for. It loses the cluster secret, and"
+                                + " needs a new join token. Repeatable.")
+        @Nullable List<String> exclude;
+
+        @Option(names = "--no-wait", description = "Returns once the operation has started.")
+        boolean noWait;
+
+        @Override
+        public void run(ApiClient client) {
+            JsonNode started = send(client);
+            try (OperationWait wait = new OperationWait(this, client)) {
+                printOne(
+                        noWait ? started : wait.operation(started.path("id").asText()),
+                        "id",
+                        "type",
+                        "state",
+                        "step");
+            }
+        }
+    }
+
+    @Command(
+            name = "rotate-key",
+            description = "Encrypts the stored secrets with a new key, without downtime.")
+    @Request(
+            route = "POST /secrets/rotate-key",
+            unsent = {"noWait", "file"})
+    static final class RotateKey extends RotateCommand {
+        @Option(
+                names = "--passphrase-file",
+                paramLabel = "FILE",
+                description =
+                        "File whose first line is the recovery passphrase. Required if one is set.")
+        @Nullable Path file;
+
+        @Override
+        protected Map<String, ?> computedFields() {
+            return file == null ? Map.of() : Map.of("passphrase", StoredBackups.readSecret(file));
+        }
+    }
+
+    @Command(
+            name = "rotate-cluster-secret",
+            description =
+                    "Replaces the cluster secret without downtime. All join tokens become invalid.")
+    @Request(route = "POST /secrets/rotate-cluster-secret", unsent = "noWait")
+    static final class RotateClusterSecret extends RotateCommand {}
 
     @Command(
             name = "discard",

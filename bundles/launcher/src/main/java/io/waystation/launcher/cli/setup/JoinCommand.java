@@ -31,7 +31,7 @@ public final class JoinCommand implements Callable<Integer> {
 
     @Parameters(
             paramLabel = "JOIN_TOKEN",
-            description = "From 'waystation node join-token'; '-' reads it from standard input.")
+            description = "From 'waystation join-token create'; '-' reads it from standard input.")
     private String joinToken = "";
 
     @Option(

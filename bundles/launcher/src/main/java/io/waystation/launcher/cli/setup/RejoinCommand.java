@@ -37,8 +37,8 @@ public final class RejoinCommand implements Callable<Integer> {
             paramLabel = "JOIN_TOKEN",
             arity = "0..1",
             description =
-                    "From 'waystation node join-token' on another node; '-' reads it from standard"
-                            + " input. Not needed if the file has the cluster secret.")
+                    "From 'waystation join-token create' on another node; '-' reads it from"
+                            + " standard input. Not needed if the file has the cluster secret.")
     private String joinToken = "";
 
     @Option(names = "-D", paramLabel = "KEY=VALUE", description = "Writes this setting too.")

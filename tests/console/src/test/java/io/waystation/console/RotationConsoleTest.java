@@ -1,0 +1,90 @@
+package io.waystation.console;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.waystation.system.drill.AcknowledgedMessages;
+import io.waystation.system.drill.ThreeNodes;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+import java.util.Map;
+import java.util.Set;
+
+/** Tests rotations, an exclusion and join tokens on three nodes under load. */
+@Tag("full")
+@Tag("console-cluster")
+final class RotationConsoleTest {
+
+    @Test
+    @CarriesOut(
+            view = "Secrets",
+            value = {"ROTATE_CLUSTER_SECRET", "ROTATE_SECRETS_KEY", "REDEEM_JOIN_TOKEN"})
+    @CarriesOut(
+            view = "Add node",
+            value = {"SEE_JOIN_TOKENS", "REVOKE_JOIN_TOKEN"})
+    void anExcludedNodeReturnsWithANewToken() throws Exception {
+        Browser.assumeInstalled();
+        try (ThreeNodes nodes = new ThreeNodes("sync", Map.of())) {
+            nodes.start();
+            assertEquals(0, nodes.execute("n1", "topic", "create", "orders").code());
+            String nameServers = nodes.cluster().nameServers();
+            try (Browser browser =
+                            Browser.open(
+                                    TopologyConsoleTest.consoleUrl(nodes.home("n1")), "en-US");
+                    AcknowledgedMessages messages =
+                            new AcknowledgedMessages(nameServers, "orders")) {
+                ConsoleNode.setUp(browser, nodes.home("n1"));
+                rotate(browser, nodes);
+                messages.awaitMoreIn("g1");
+                readmit(browser, nodes);
+                messages.awaitMoreIn("g1");
+                assertEquals(Set.of(), messages.missing(nameServers));
+            }
+        }
+    }
+
+    private static void rotate(Browser browser, ThreeNodes nodes) throws Exception {
+        browser.go("/secrets");
+        browser.click("#rotate-secrets-key");
+        browser.click("#submit");
+        browser.seeText("#rotations", "secrets key: Done");
+
+        nodes.cluster().kill("n3");
+        TopologyConsoleTest.awaitInSync(nodes, 2);
+        browser.click("#rotate-cluster-secret");
+        browser.click("#submit");
+        browser.seeText("#rotations", "Waiting for unreachable nodes: n3");
+        browser.click("#rotate-cluster-secret");
+        browser.click("#exclude vaadin-checkbox label");
+        browser.picture("rotation-exclude");
+        browser.click("#submit");
+        browser.seeText("#rotations", "need a new join token: n3");
+        browser.picture("rotation");
+    }
+
+    private static void readmit(Browser browser, ThreeNodes nodes) throws Exception {
+        browser.go("/add-node");
+        browser.click("#create-join-token");
+        String token = browser.areaText("#join-token");
+        assertEquals(0, nodes.execute("n3", "node", "rejoin", token, "--dry-run").code());
+        browser.seeText("#join-tokens", "n3");
+        browser.tallPicture("join-tokens");
+
+        nodes.cluster().restart("n3", ThreeNodes.LIMIT);
+        browser.moveTo(TopologyConsoleTest.consoleUrl(nodes.home("n3")));
+        ConsoleNode.signIn(browser);
+        browser.go("/secrets");
+        browser.click("#redeem-join-token");
+        browser.typeArea("#join-token", token);
+        browser.click("#submit");
+        browser.seeNotification("has the current cluster secret");
+        nodes.awaitStable("n1");
+        nodes.awaitRoutes(1);
+
+        browser.go("/add-node");
+        browser.rowAction("#join-tokens", "n3", "revoke-join-token");
+        browser.click("#confirm");
+        nodes.await("the revocation", () -> nodes.query("n1", "join-token", "list").isEmpty());
+    }
+}
