@@ -3,6 +3,7 @@ package io.waystation.spi.protocol.topic;
 import org.osgi.annotation.versioning.ProviderType;
 
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -31,7 +32,10 @@ public interface TopicConsumer {
      * it at least every 30 seconds. Completes within about a second, even if a master is
      * unreachable.
      */
-    CompletionStage<Void> keepAlive(String topic);
+    default CompletionStage<Void> keepAlive(String topic) {
+        // An implementation that renews only within a session has nothing to report.
+        return CompletableFuture.allOf();
+    }
 
     /** Settles a delivery as consumed. */
     CompletionStage<Void> acknowledge(String topic, String receipt, long timeoutMs);
