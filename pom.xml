@@ -94,6 +94,7 @@
     <jacoco.version>0.8.14</jacoco.version>
 
     <netty.version>4.2.22.Final</netty.version>
+    <lz4.version>1.16.0</lz4.version>
     <jackson.version>2.23.1</jackson.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>
@@ -117,8 +118,10 @@
     <oauth2-oidc-sdk.version>11.39</oauth2-oidc-sdk.version>
     <micrometer.version>1.18.1</micrometer.version>
     <jsonschema-generator.version>4.38.0</jsonschema-generator.version>
+    <awaitility.version>4.3.0</awaitility.version>
     <awssdk.version>2.59.7</awssdk.version>
     <tink.version>1.24.0</tink.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <javax.jms.version>2.0.1</javax.jms.version>
     <javax.resource.version>1.7.1</javax.resource.version>
     <jakarta.jms.version>3.1.0</jakarta.jms.version>

@@ -12,6 +12,10 @@
   <artifactId>waystation-simulation</artifactId>
   <name>Waystation simulation</name>
   <description>Seeded simulation of a group, contracts of the SPI, rules of the layers; never shipped</description>
+  <properties>
+    <!-- The launcher sets this for real nodes. -->
+    <test.jvm.flags>-Djdk.http.auth.tunneling.disabledSchemes=</test.jvm.flags>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>io.waystation</groupId>
@@ -182,6 +186,12 @@
       </exclusions>
     </dependency>
     <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
+      <version>${awaitility.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
@@ -194,7 +204,7 @@
       <!-- Issues the certificates and revocation lists of tests. -->
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcpkix-jdk18on</artifactId>
-      <version>1.83</version>
+      <version>${bouncycastle.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

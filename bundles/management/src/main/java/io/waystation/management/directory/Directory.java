@@ -8,6 +8,7 @@ import io.waystation.management.auth.ExternalSignIn;
 import io.waystation.management.auth.IdentityProvider;
 import io.waystation.management.auth.Lockouts;
 import io.waystation.management.auth.RoleMapping;
+import io.waystation.management.outbound.Outbound;
 import io.waystation.management.state.KeyValueCache;
 import io.waystation.spi.text.Text;
 
@@ -103,8 +104,8 @@ public final class Directory implements IdentityProvider {
                             settings,
                             connection -> {
                                 DirectoryUser user =
-                                        DirectoryUser.find(
-                                                connection, settings, name, clock.millis());
+                                        new UserSearch(connection, settings, clock.millis())
+                                                .bySignInName(name);
                                 lockouts.attempt(
                                         user.subject(),
                                         () -> connection.verifyPassword(user.dn(), password));
@@ -145,7 +146,8 @@ public final class Directory implements IdentityProvider {
                         identify(
                                 connection,
                                 settings,
-                                DirectoryUser.find(connection, settings, name, clock.millis())));
+                                new UserSearch(connection, settings, clock.millis())
+                                        .byUniqueName(name)));
     }
 
     private static ExternalIdentity identify(
@@ -161,10 +163,12 @@ public final class Directory implements IdentityProvider {
     private <T> T onAnyServer(DirectorySettings settings, Function<DirectoryConnection, T> work) {
         List<String> servers = new ArrayList<>(settings.servers());
         Collections.rotate(servers, -Math.max(0, servers.indexOf(preferred)));
+        Outbound outbound = Outbound.in(shared.current());
         List<Text> failures = new ArrayList<>();
         for (String server : servers) {
             try (DirectoryConnection connection =
-                    DirectoryConnection.open(server, settings, new TestReport.Builder())) {
+                    DirectoryConnection.open(
+                            server, settings, outbound, new TestReport.Builder())) {
                 preferred = server;
                 return work.apply(connection);
             } catch (ManagementException e) {

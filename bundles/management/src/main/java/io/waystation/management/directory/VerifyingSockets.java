@@ -1,12 +1,8 @@
 package io.waystation.management.directory;
 
-import io.waystation.management.ManagementException;
-import io.waystation.management.state.TrustedAuthorities;
-
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
-import java.security.GeneralSecurityException;
 
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
@@ -21,28 +17,9 @@ final class VerifyingSockets extends SSLSocketFactory {
     private final SSLSocketFactory sockets;
     private final int timeoutMs;
 
-    private VerifyingSockets(SSLSocketFactory sockets, int timeoutMs) {
+    VerifyingSockets(SSLContext tls, int timeoutMs) {
         this.timeoutMs = timeoutMs;
-        this.sockets = sockets;
-    }
-
-    /**
-     * Creates the factory.
-     *
-     * @param pem the trusted CAs; empty for those of the Java runtime
-     * @throws ManagementException INVALID if the text holds no readable certificate
-     */
-    static VerifyingSockets trusting(String pem, int timeoutMs) {
-        try {
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(
-                    null,
-                    pem.isEmpty() ? null : TrustedAuthorities.of(pem).getTrustManagers(),
-                    null);
-            return new VerifyingSockets(context.getSocketFactory(), timeoutMs);
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("TLS is part of every Java runtime", e);
-        }
+        sockets = tls.getSocketFactory();
     }
 
     private Socket verifying(Socket socket) throws IOException {

@@ -4,8 +4,8 @@ import io.waystation.management.Default;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.auth.RoleMapping;
+import io.waystation.management.outbound.Outbound;
 import io.waystation.management.plugin.PluginFile;
-import io.waystation.management.state.TrustedAuthorities;
 import io.waystation.spi.text.Text;
 
 import org.jspecify.annotations.Nullable;
@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.util.stream.Stream;
 
 import javax.net.ssl.SSLContext;
@@ -31,7 +30,8 @@ import javax.net.ssl.SSLContext;
  * @param rolesClaim the path of the claim with the user's groups or roles
  * @param audience the audience of access tokens for the API; empty to accept none
  * @param tokenAgeMinutesMax the age from which an access token is refused, even before it expires
- * @param caCertificates the CAs of the provider's certificate as PEM; empty for the public ones
+ * @param caCertificates the CAs of the provider's certificate as PEM; empty for the company's and
+ *     the public ones
  */
 public record OidcSettings(
         @Default("true") boolean enabled,
@@ -184,7 +184,7 @@ public record OidcSettings(
                                 "The provider's CA must be given as PEM certificates, without a"
                                         + " private key")
                         .at("caCertificates"));
-        SSLContext unusedIfReadable = tls();
+        SSLContext unusedIfReadable = Outbound.NONE.tls(caCertificates);
     }
 
     private static boolean isShortLine(String text) {
@@ -205,20 +205,6 @@ public record OidcSettings(
     private static void require(boolean isValid, Text message) {
         if (!isValid) {
             throw new ManagementException(Reason.INVALID, message);
-        }
-    }
-
-    /** Returns the TLS context for requests to the provider. */
-    SSLContext tls() {
-        try {
-            if (caCertificates.isEmpty()) {
-                return SSLContext.getDefault();
-            }
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, TrustedAuthorities.of(caCertificates).getTrustManagers(), null);
-            return context;
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException(e);
         }
     }
 

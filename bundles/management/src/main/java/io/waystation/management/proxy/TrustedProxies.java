@@ -11,7 +11,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The addresses of the reverse proxies in front of the consoles. Immutable. */
+/**
+ * The addresses of the reverse proxies in front of the consoles and the client ports. Immutable.
+ */
 public record TrustedProxies(List<IpNetwork> networks) {
     private static final int ENTRIES_MAX = 20;
 
@@ -46,7 +48,8 @@ public record TrustedProxies(List<IpNetwork> networks) {
                         .toList());
     }
 
-    private static Optional<IpNetwork> network(String entry) {
+    /** Parses an address, or a network in CIDR notation. Returns empty for anything else. */
+    public static Optional<IpNetwork> network(String entry) {
         Matcher parts = ENTRY.matcher(entry);
         if (!parts.matches()) {
             return Optional.empty();

@@ -31,16 +31,19 @@ import io.waystation.management.messaging.TopicsApi;
 import io.waystation.management.onboarding.ExamplePrograms;
 import io.waystation.management.onboarding.Onboarding;
 import io.waystation.management.operation.OperationsFeature;
+import io.waystation.management.outbound.OutboundSettings;
 import io.waystation.management.plugin.cluster.PluginFeature;
 import io.waystation.management.quarantine.QuarantineFeature;
 import io.waystation.management.resilience.ResilienceFeature;
 import io.waystation.management.restore.RestoreFeature;
 import io.waystation.management.retention.RetentionActions;
 import io.waystation.management.retention.TopicRetentionActions;
+import io.waystation.management.secrets.RotationFeature;
 import io.waystation.management.secrets.SecretsFeature;
 import io.waystation.management.settings.EffectiveSettings;
 import io.waystation.management.settings.GroupSettings;
 import io.waystation.management.settings.NodeSettings;
+import io.waystation.management.setup.JoinTokens;
 import io.waystation.management.setup.NodeReplacement;
 import io.waystation.management.setup.NodeSetup;
 import io.waystation.management.setup.NodeSetupApi;
@@ -69,6 +72,7 @@ public final class Features {
                     new AlertFeature(),
                     new SamplingFeature(),
                     new OperationsFeature(),
+                    new RotationFeature(),
                     new BackupFeature(),
                     new ClusterBackupFeature(),
                     new RestoreFeature(),
@@ -82,13 +86,17 @@ public final class Features {
                     ManagementFeature.of(BrokerGroups.class, BrokerGroupsApi.class, Voters.class),
                     ManagementFeature.of(Nodes.class, Zones.class, NodesApi.class),
                     ManagementFeature.of(
-                            NodeSetup.class, NodeSetupApi.class, NodeReplacement.class),
+                            NodeSetup.class,
+                            NodeSetupApi.class,
+                            JoinTokens.class,
+                            NodeReplacement.class),
                     ManagementFeature.of(ClusterConfiguration.class, ConfigurationApi.class),
                     ManagementFeature.of(
                             NodeSettings.class, GroupSettings.class, EffectiveSettings.class),
                     new UpgradeFeature(),
                     ManagementFeature.of(Diagnostics.class),
                     ManagementFeature.of(TlsActions.class),
+                    ManagementFeature.of(OutboundSettings.class),
                     ManagementFeature.of(Connections.class),
                     ManagementFeature.of(Topics.class, TopicsApi.class),
                     ManagementFeature.of(ConsumerGroups.class, ConsumerGroupsApi.class),

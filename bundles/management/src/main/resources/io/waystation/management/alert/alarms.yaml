@@ -371,7 +371,7 @@
     title: 重复的节点被拒绝
     remedy: 请使用加入令牌添加节点，不要复制节点。
   page: nodes
-  command: waystation node join-token
+  command: waystation join-token create
   manual: cluster.md#node-identity
 
 - name: MEMBERSHIP_NOT_RECORDED
@@ -678,7 +678,7 @@
   en:
     title: Slow or blocked consumer
     message: "Consumer group {of} is {value} seconds behind"
-    remedy: Check the consumer of the oldest message. If that message blocks its queue, skip it.
+    remedy: Check the consumer of the oldest message. If that message blocks its queue, skip it. If a gRPC consumer never received it, release it.
   zh:
     title: 消费缓慢或阻塞
     message: "消费组 {of} 的消费延迟为 {value} 秒"
@@ -1206,6 +1206,19 @@
   page: tls
   manual: client-certificates.md#nodes
 
+- name: CLIENT_CA_ISSUER_MISSING
+  severity: warning
+  scope: node
+  condition: the issuer of a client CA is not stored, and another client CA may have revoked it
+  en:
+    title: Issuer of a client CA missing
+    remedy: Add the CAs between it and the trusted root. If it belongs to another hierarchy, acknowledge the alarm.
+  zh:
+    title: 缺少客户端 CA 的签发者
+    remedy: 请添加它与受信任根 CA 之间的 CA。如果它属于其他证书体系，请确认此告警。
+  page: client-certificates
+  manual: client-certificates.md#revocation
+
 - name: CLIENT_CA_EXPIRES
   severity: error
   scope: node
@@ -1273,10 +1286,24 @@
   page: secrets
   manual: secrets.md
 
+- name: SECRET_ROTATION_UNFINISHED
+  severity: warning
+  scope: node
+  condition: a rotation has stopped halfway for 30 s, so the node still accepts the previous cluster secret
+  en:
+    title: Rotation unfinished
+    remedy: Start the missing nodes, or rotate the cluster secret again and exclude them.
+  zh:
+    title: 密钥轮换未完成
+    remedy: 请启动缺失的节点，或重新轮换集群密钥并排除它们。
+  page: secrets
+  command: waystation secrets rotate-cluster-secret
+  manual: rotation.md#interruptions
+
 - name: SECRETS_DISCARDED
   severity: warning
   scope: node
-  condition: the named features, such as the backup schedule, stay off since their secrets were discarded
+  condition: the named features, such as the backup schedule, stay off since their secrets were discarded or missing from a restored backup
   en:
     title: Secrets discarded
     remedy: Set up the affected features again.
@@ -1350,6 +1377,19 @@
   zh:
     title: 通知发送失败
     remedy: 请发送测试通知以检查接收端。
+  page: settings
+  manual: monitoring.md#notifications
+
+- name: NOTIFICATION_SET_ASIDE
+  severity: warning
+  scope: node
+  condition: in the last 24 hours, an event was given up because the receiver kept rejecting it while it accepted others
+  en:
+    title: Notification set aside
+    remedy: Read the event in the node's log, and check the receiver's filters.
+  zh:
+    title: 通知已被搁置
+    remedy: 请在节点日志中查看该事件，并检查接收端的过滤规则。
   page: settings
   manual: monitoring.md#notifications
 

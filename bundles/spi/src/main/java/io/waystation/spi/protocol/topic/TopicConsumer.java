@@ -3,6 +3,7 @@ package io.waystation.spi.protocol.topic;
 import org.osgi.annotation.versioning.ProviderType;
 
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -24,6 +25,17 @@ public interface TopicConsumer {
      * receiving. Fails no later than two seconds after the wait.
      */
     CompletionStage<List<TopicDelivery>> receive(ReceiveRequest request);
+
+    /**
+     * Reports that the client is running, so that it keeps the {@linkplain ReceiveRequest#RENEWED
+     * renewed} messages of a topic that it received on other connections, also at other nodes. Call
+     * it at least every 30 seconds. Completes within about a second, even if a master is
+     * unreachable.
+     */
+    default CompletionStage<Void> keepAlive(String topic) {
+        // An implementation that renews only within a session has nothing to report.
+        return CompletableFuture.allOf();
+    }
 
     /** Settles a delivery as consumed. */
     CompletionStage<Void> acknowledge(String topic, String receipt, long timeoutMs);
