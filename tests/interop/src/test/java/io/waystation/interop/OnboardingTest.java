@@ -91,11 +91,7 @@ final class OnboardingTest {
                 Map.of("moves", api.get("/groups/billing/reset?topic=invoices&to=start")));
         api.post("/access-control", Map.of("on", true));
         api.put("/tls/mode", Map.of("mode", "enforcing"));
-        // The change closes every plaintext connection, also those of the node's own client.
-        Awaitility.await()
-                .atMost(ThreeNodes.LIMIT)
-                .ignoreExceptions()
-                .until(() -> !api.get("/topics").isEmpty());
+        assertFalse(api.get("/topics").isEmpty(), "management works as soon as TLS is enforced");
     }
 
     @AfterAll

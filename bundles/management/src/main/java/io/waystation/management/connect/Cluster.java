@@ -61,6 +61,9 @@ public final class Cluster implements AutoCloseable {
     private @Nullable Waystation client;
     private String connectedTo = "";
 
+    /** Whether the client was created with TLS. Plaintext connections fail once it is enforced. */
+    private boolean usesTls;
+
     /**
      * The client that the current one has replaced. It stays open so that calls in flight can
      * complete.
@@ -197,8 +200,10 @@ public final class Cluster implements AutoCloseable {
             throw Rejection.SHUTTING_DOWN.exception();
         }
         Waystation current = client;
-        String list = nameServers.get();
-        if (current == null || !(list.isEmpty() || list.equals(connectedTo))) {
+        String latest = nameServers.get();
+        String list = latest.isEmpty() ? connectedTo : latest;
+        boolean isTlsEnabled = tls.isEnabled();
+        if (current == null || !list.equals(connectedTo) || usesTls != isTlsEnabled) {
             if (list.isEmpty()) {
                 throw Reason.FAILED.because(
                         "NAME_SERVER_STARTING",
@@ -220,6 +225,7 @@ public final class Cluster implements AutoCloseable {
             closeRetired();
             retired = client;
             connectedTo = list;
+            usesTls = isTlsEnabled;
             client = current;
         }
         return current;
