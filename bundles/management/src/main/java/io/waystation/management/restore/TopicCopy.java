@@ -201,6 +201,14 @@ final class TopicCopy {
                         stored[0],
                         messages,
                         original);
+        if (stored[0] > messages) {
+            return Status.failed(
+                    Text.of(
+                            "TOPIC_RESTORE_SURPLUS",
+                            "{0}. The others are duplicates, or were sent by an application. For an"
+                                    + " exact copy, restore it under another name",
+                            counts));
+        }
         return stored[0] < messages ? Status.failed(counts) : Status.done(counts);
     }
 }

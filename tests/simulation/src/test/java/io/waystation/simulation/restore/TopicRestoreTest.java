@@ -122,6 +122,28 @@ final class TopicRestoreTest {
     }
 
     @Test
+    void failsIfTheCopyHasMoreMessagesThanTheBackup() throws Exception {
+        try (TestCluster cluster = new TestCluster(directory, Shape.STANDALONE, 1, Map.of());
+                RawClient application = new RawClient(cluster.master(), 20_000)) {
+            for (int i = 0; i < 200; i++) {
+                cluster.send("m" + i);
+            }
+            cluster.backUpCluster(directory.resolve("backups"));
+            EmbeddedNode node = cluster.nodes.getFirst();
+            node.slowDisk(Duration.ofMillis(100));
+            String id = startCopy(cluster.admin());
+            awaitFirstCopies(cluster);
+
+            assertEquals(ResponseCode.SUCCESS, application.send("copy", "other").code());
+            node.slowDisk(Duration.ZERO);
+
+            JsonNode ended = awaitEnd(cluster, id);
+            assertEquals("FAILED", ended.path("state").asText(), ended::toString);
+            assertTrue(ended.path("step").asText().contains("has 201 messages"), ended::toString);
+        }
+    }
+
+    @Test
     void worksWithTlsAndAccessControlFromAnEncryptedBackup() throws Exception {
         try (TestCluster cluster = new TestCluster(directory, Shape.JOINED, 1, Map.of())) {
             NodeApi api = cluster.admin();
@@ -183,13 +205,17 @@ final class TopicRestoreTest {
     }
 
     private static JsonNode awaitDone(TestCluster cluster, String id) throws Exception {
+        JsonNode ended = awaitEnd(cluster, id);
+        assertEquals("DONE", ended.path("state").asText(), ended::toString);
+        return ended;
+    }
+
+    private static JsonNode awaitEnd(TestCluster cluster, String id) throws Exception {
         String path = "/operations/" + id;
         cluster.await(
                 "the end",
                 () -> !cluster.admin().get(path).path("state").asText().equals("RUNNING"));
-        JsonNode ended = cluster.admin().get(path);
-        assertEquals("DONE", ended.path("state").asText(), ended::toString);
-        return ended;
+        return cluster.admin().get(path);
     }
 
     private static void restore(TestCluster cluster, String arguments) throws IOException {
