@@ -85,6 +85,7 @@ final class Rewriter {
                             view::endBefore);
                 }
             }
+            scan.recycle();
             disk.require(writer.bytesOnDisk());
             pacer.pace();
         }

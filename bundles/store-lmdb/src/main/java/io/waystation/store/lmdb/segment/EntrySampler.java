@@ -18,6 +18,7 @@ public final class EntrySampler {
     private final Segment segment;
     private final long strideBytes;
     private final SplittableRandom random;
+    private final CopyArena arena = new CopyArena();
     private long position;
     private long passedBytes;
     private long samples;
@@ -61,7 +62,8 @@ public final class EntrySampler {
     }
 
     /**
-     * Passes on the next samples, in log order. A large entry can be picked several times.
+     * Passes on the next samples, in log order. A large entry can be picked several times. A sample
+     * is valid only during the call.
      *
      * @return false at the segment's end
      */
@@ -75,7 +77,8 @@ public final class EntrySampler {
                 position = chunk.endPosition();
                 passedBytes += chunk.bytes().limit();
                 if (nextSampleAt < passedBytes) {
-                    view.records(chunk).forEach(record -> sample(record, sink));
+                    view.records(chunk, arena).forEach(record -> sample(record, sink));
+                    arena.recycle();
                     break;
                 }
             }

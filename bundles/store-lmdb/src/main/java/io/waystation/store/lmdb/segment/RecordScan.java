@@ -13,6 +13,7 @@ import java.util.List;
 public final class RecordScan {
     private final Segment segment;
     private final boolean isFromStart;
+    private final CopyArena arena = new CopyArena();
     private long position;
     private long scannedBytes;
 
@@ -44,7 +45,7 @@ public final class RecordScan {
                 if (chunk.position() > position && !segment.isSparse()) {
                     checkGap(view, chunk);
                 }
-                for (BatchRecord record : view.records(chunk)) {
+                for (BatchRecord record : view.records(chunk, arena)) {
                     if (record.endPosition() > position) {
                         records.add(record);
                     }
@@ -54,6 +55,11 @@ public final class RecordScan {
             }
         }
         return records;
+    }
+
+    /** Lets the next step overwrite the records that were returned so far. */
+    public void recycle() {
+        arena.recycle();
     }
 
     /** Checks that the positions before a chunk are a gap in the log, to which no frame refers. */

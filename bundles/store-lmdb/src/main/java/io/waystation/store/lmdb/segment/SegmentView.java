@@ -81,10 +81,9 @@ public final class SegmentView implements AutoCloseable {
     }
 
     /** Returns verified copies of the records in a chunk. */
-    List<BatchRecord> records(Chunk chunk) {
+    List<BatchRecord> records(Chunk chunk, CopyArena arena) {
         List<BatchRecord> records = new ArrayList<>();
-        ByteBuffer rest =
-                ByteBuffer.allocate(chunk.bytes().limit()).put(chunk.bytes().duplicate()).flip();
+        ByteBuffer rest = arena.copyOf(chunk.bytes());
         do {
             int at = rest.position();
             int length = rest.remaining() < Integer.BYTES ? 0 : rest.getInt(at);
