@@ -165,7 +165,8 @@ public record BackupSettings(
         boolean hasPassphrase = bytes[1] == 1;
         Check.input(
                 !hasPassphrase || !passphrase.isEmpty(),
-                "%s is encrypted: add --passphrase-file",
+                "%s is encrypted: add --passphrase-file. It needs the passphrase that its node had"
+                        + " in backup.passphraseFile, or else that of the cluster's backups",
                 file);
         Properties all = new Properties();
         try {

@@ -2,12 +2,14 @@ package io.waystation.simulation.outbound;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
 import io.waystation.simulation.embedded.NodeApi;
 import io.waystation.simulation.site.SiteNodes;
+import io.waystation.spi.WaystationException;
 import io.waystation.spi.store.BackupSettings;
 import io.waystation.system.server.SeaweedServer;
 import io.waystation.system.server.TinyProxy;
@@ -51,7 +53,10 @@ final class BucketBackupsTest {
         schedule(Map.of("passphrase", PASSPHRASE));
         Path file = backUpNode();
 
-        assertTrue(BackupSettings.hasPassphrase(file));
+        String refusal =
+                assertThrows(WaystationException.class, () -> BackupSettings.read(file, ""))
+                        .getMessage();
+        assertTrue(refusal.contains("that of the cluster's backups"), refusal);
         assertTrue(BackupSettings.read(file, PASSPHRASE).values().toString().contains(SECRET_KEY));
     }
 
@@ -87,6 +92,17 @@ final class BucketBackupsTest {
         JsonNode run = backUp();
         assertEquals("DONE", run.path("state").asText(), run::toString);
         assertTrue(refused.get() > 7);
+    }
+
+    @Test
+    void aStalledDownloadIsRepeated() throws Exception {
+        schedule(Map.of());
+        bucket.stallsOnce = true;
+
+        JsonNode run = backUp();
+
+        assertEquals("DONE", run.path("state").asText(), run::toString);
+        assertFalse(bucket.stallsOnce);
     }
 
     @Test

@@ -27,6 +27,9 @@ final class MockBucket implements AutoCloseable {
     /** Returns the status and code of the error for a request, or an empty string to serve it. */
     volatile Function<HttpExchange, String> refusal = _ -> "";
 
+    /** Whether the next download of a blob stops after one byte, with its connection open. */
+    volatile boolean stallsOnce;
+
     private final HttpServer server =
             HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
 
@@ -48,6 +51,15 @@ final class MockBucket implements AutoCloseable {
     }
 
     private void serve(HttpExchange exchange) throws IOException {
+        if (stallsOnce
+                && exchange.getRequestMethod().equals("GET")
+                && exchange.getRequestURI().getPath().contains("/data/")) {
+            stallsOnce = false;
+            exchange.sendResponseHeaders(200, 2);
+            exchange.getResponseBody().write(0);
+            exchange.getResponseBody().flush();
+            return;
+        }
         try (exchange) {
             byte[] body = exchange.getRequestBody().readAllBytes();
             String error = refusal.apply(exchange);

@@ -81,7 +81,9 @@ record BucketHttp(OutboundHttp http) implements SdkHttpClient {
                                     .statusCode(response.statusCode())
                                     .headers(response.headers().map())
                                     .build())
-                    .responseBody(AbortableInputStream.create(response.body()))
+                    .responseBody(
+                            AbortableInputStream.create(
+                                    new TimedBody(response.body(), RESPONSE_TIMEOUT)))
                     .build();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
