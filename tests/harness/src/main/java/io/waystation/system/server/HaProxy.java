@@ -1,0 +1,56 @@
+package io.waystation.system.server;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+
+/** A running HAProxy in TCP mode. Not thread-safe. */
+public final class HaProxy implements AutoCloseable {
+    private static final Path PROGRAM = Path.of("/usr/sbin/haproxy");
+    private static final String DEFAULTS =
+            """
+            global
+                maxconn 100
+            defaults
+                mode tcp
+                log stdout format raw daemon
+                option log-health-checks
+                timeout connect 1m
+                timeout client 1m
+                timeout server 1m
+            """;
+
+    private final ServerProcess process;
+
+    /**
+     * Starts HAProxy, and waits for the first health check to pass. Skips the test if it is not
+     * installed.
+     *
+     * @param sections its {@code listen} sections; at least one server needs {@code check}
+     */
+    public HaProxy(Path directory, String sections) throws IOException {
+        Prerequisites.require(Files.isExecutable(PROGRAM), "Install the package haproxy");
+        Path settings =
+                Files.writeString(
+                        Files.createDirectories(directory).resolve("haproxy.cfg"),
+                        DEFAULTS + sections);
+        process =
+                ServerProcess.start(
+                        new ServerProcess.Launch(
+                                "haproxy",
+                                List.of(PROGRAM.toString(), "-db", "-f", settings.toString()),
+                                Map.of(),
+                                directory,
+                                Pattern.compile("Health check .* succeeded")));
+        process.awaitReady(Duration.ofSeconds(30));
+    }
+
+    @Override
+    public void close() {
+        process.kill();
+    }
+}
