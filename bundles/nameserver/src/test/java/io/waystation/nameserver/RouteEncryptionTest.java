@@ -98,6 +98,8 @@ class RouteEncryptionTest {
     }
 
     @Test
+    @Tag("full")
+    @Tag("cluster")
     void routesCanBeNeitherReadNorAltered() {
         RouteExchange first = start(0, true);
         assertEquals(RouteEncryption.UNCONNECTED, first.encryption());

@@ -21,6 +21,7 @@ import io.waystation.wire.net.RequestRouter;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -262,6 +263,8 @@ class RouteExchangeTest {
     }
 
     @Test
+    @Tag("full")
+    @Tag("cluster")
     void partitionedNameServerKeepsRoutesAndDisconnectsClients() {
         Server one = servers.get(0);
         Server other = servers.get(1);

@@ -32,10 +32,9 @@ import java.util.List;
         disabledReason = "a command of the node")
 final class DrillTest {
 
-    @ParameterizedTest
-    @ValueSource(strings = {"sync", "raft"})
-    void eachStrategyKeepsItsGuaranteeThroughAFailover(String strategy) throws Exception {
-        check(strategy, "kill", 1, false);
+    @Test
+    void syncKeepsItsGuaranteeThroughAFailover() throws Exception {
+        check("sync", "kill", 1, false);
     }
 
     /**

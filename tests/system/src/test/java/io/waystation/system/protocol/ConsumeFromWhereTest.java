@@ -98,6 +98,8 @@ final class ConsumeFromWhereTest {
         }
 
         @EachClient
+        @Tag("full")
+        @Tag("clients")
         void groupsStartAtConfiguredPosition(ClientVersion version) {
             RocketClient client = connect(version);
             Producer producer = client.producer("P-" + group);
