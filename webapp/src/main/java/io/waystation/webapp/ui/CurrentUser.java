@@ -1,5 +1,6 @@
 package io.waystation.webapp.ui;
 
+import com.vaadin.flow.component.ComponentUtil;
 import com.vaadin.flow.component.UI;
 import com.vaadin.flow.server.SessionInitEvent;
 import com.vaadin.flow.server.VaadinRequest;
@@ -38,6 +39,8 @@ public final class CurrentUser {
     private static final String RESUME_COOKIE = "waystation-return";
 
     private static final int RESUME_COOKIE_AGE_S = (int) TimeUnit.MINUTES.toSeconds(15);
+
+    private static final String DESTINATION = "waystation-destination";
 
     /** A sign-in that waits in the HTTP session until Vaadin creates its own session. */
     private record PendingSignIn(Operator operator, OidcSession provider) {
@@ -125,7 +128,19 @@ public final class CurrentUser {
 
     /** Leaves a page whose session has ended. Another tab may have signed in again meanwhile. */
     static void leaveEndedSession() {
-        UI.getCurrent().getPage().setLocation(Links.LOGIN);
+        leaveFor(Links.LOGIN);
+    }
+
+    /**
+     * The first destination wins. A refresh can notice a sign-out before the browser has left, and
+     * must not divert it from the provider's sign-out page.
+     */
+    static void leaveFor(String location) {
+        UI ui = UI.getCurrent();
+        if (ComponentUtil.getData(ui, DESTINATION) == null) {
+            ComponentUtil.setData(ui, DESTINATION, location);
+            ui.getPage().setLocation(location);
+        }
     }
 
     /** Sets the cookie that signs this browser in again automatically after the node restarts. */
@@ -185,7 +200,7 @@ public final class CurrentUser {
         if (operator != null) {
             operator.signOut();
         }
-        UI.getCurrent().getPage().setLocation(nextLocation);
+        leaveFor(nextLocation);
         VaadinSession.getCurrent().getSession().invalidate();
     }
 
