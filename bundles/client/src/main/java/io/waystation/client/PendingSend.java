@@ -41,6 +41,9 @@ final class PendingSend {
     /** True if the message was resent after an attempt with an unknown outcome. */
     private boolean resent;
 
+    /** True once the failure is decided, which may tell the caller that nothing was stored. */
+    private boolean hasFailed;
+
     private @Nullable WaystationException lastFailure;
 
     PendingSend(Message message, long bornAtMs, long deadlineNs, boolean synchronous) {
@@ -63,10 +66,15 @@ final class PendingSend {
         return wireBytes() + OVERHEAD_BYTES;
     }
 
-    synchronized void attemptStarts() {
+    /** Records an attempt. Returns false if the send has failed, so that none may be made. */
+    synchronized boolean tryStartAttempt() {
+        if (hasFailed) {
+            return false;
+        }
         resent = resent || uncertain;
         uncertain = true;
         attempts++;
+        return true;
     }
 
     synchronized void attemptFailed(WaystationException failure) {
@@ -93,10 +101,11 @@ final class PendingSend {
      * message may have been stored anyway.
      */
     void fail() {
-        future.completeExceptionally(failure());
+        future.completeExceptionally(decideFailure());
     }
 
-    private synchronized WaystationException failure() {
+    private synchronized WaystationException decideFailure() {
+        hasFailed = true;
         WaystationException last = lastFailure;
         CodedMessage reason =
                 last == null ? CodedMessage.plain("no response yet") : last.codedMessage();

@@ -14,6 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Sends batches to brokers: selects a queue, sends the request, handles the response and retries
@@ -63,7 +64,7 @@ final class Sender {
     }
 
     void send(SendBatch batch) {
-        if (!dropExpired(batch)) {
+        if (!retain(batch, send -> !send.future.isDone())) {
             batch.lane.finished(batch);
             return;
         }
@@ -85,11 +86,11 @@ final class Sender {
     }
 
     /** Removes the expired messages from a batch. Returns false if none remain. */
-    private boolean dropExpired(SendBatch batch) {
+    private boolean retain(SendBatch batch, Predicate<PendingSend> isPending) {
         List<PendingSend> expired = new ArrayList<>(0);
         List<PendingSend> remaining = new ArrayList<>(batch.sends.size());
         for (PendingSend send : batch.sends) {
-            (send.future.isDone() ? expired : remaining).add(send);
+            (isPending.test(send) ? remaining : expired).add(send);
         }
         if (!expired.isEmpty()) {
             batch.sends = remaining;
@@ -105,10 +106,14 @@ final class Sender {
             failed(batch, null, route.notWritable());
             return;
         }
+        // A message can expire while its route is looked up.
+        if (!retain(batch, PendingSend::tryStartAttempt)) {
+            batch.lane.finished(batch);
+            return;
+        }
         long remainingMs = 1;
         long nowNs = System.nanoTime();
         for (PendingSend send : batch.sends) {
-            send.attemptStarts();
             remainingMs =
                     Math.max(remainingMs, TimeUnit.NANOSECONDS.toMillis(send.deadlineNs - nowNs));
         }

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -53,13 +54,16 @@ final class FakeCluster implements AutoCloseable {
      */
     volatile boolean autoCreatesTopics;
 
+    /** Route requests get their responses once this is complete. */
+    volatile CompletableFuture<Void> routeDelay = CompletableFuture.allOf();
+
     FakeCluster(int brokerCount) {
         for (int i = 0; i < brokerCount; i++) {
             brokers.add(new FakeBroker("broker-" + (char) ('a' + i), threads));
         }
         RequestRouter router =
                 new RequestRouter()
-                        .on(RequestCode.GET_ROUTEINFO_BY_TOPIC, this::route)
+                        .on(RequestCode.GET_ROUTEINFO_BY_TOPIC, this::routeAfterDelay)
                         .on(RequestCode.GET_BROKER_CLUSTER_INFO, this::cluster);
         try {
             nameServer =
@@ -71,6 +75,10 @@ final class FakeCluster implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    private void routeAfterDelay(RemotingChannel channel, RemotingCommand request) {
+        var unused = routeDelay.thenRun(() -> route(channel, request));
     }
 
     private void route(RemotingChannel channel, RemotingCommand request) {

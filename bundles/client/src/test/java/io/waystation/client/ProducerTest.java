@@ -47,6 +47,29 @@ class ProducerTest {
     }
 
     @Test
+    void neverSendsAMessageThatItHasReportedAsNotStored() {
+        try (FakeCluster cluster = new FakeCluster(1)) {
+            Waystation client = cluster.client();
+            Producer impatient = client.producer(FakeCluster.producer().timeoutMs(100));
+            Producer patient = client.producer(FakeCluster.producer());
+            // Opens the connection, so that a late request would be written at once.
+            patient.send(Message.of("%RETRY%other", "earlier"));
+            cluster.routeDelay = new CompletableFuture<>();
+
+            assertFalse(
+                    assertThrows(WaystationException.class, () -> impatient.send(MESSAGE))
+                            .mayHaveHappened());
+            cluster.routeDelay.complete(null);
+            FakeCluster.await("the release of the message", impatient::flush);
+            patient.send(Message.of(FakeCluster.TOPIC, "later"));
+
+            assertEquals(
+                    List.of("earlier", "later"),
+                    cluster.broker().stored.stream().map(FakeBroker.Stored::body).toList());
+        }
+    }
+
+    @Test
     void batchesConcurrentSendsAndStoresAll() {
         try (FakeCluster cluster = new FakeCluster(1)) {
             Producer producer = cluster.client().producer(FakeCluster.producer());
