@@ -73,7 +73,7 @@ final class ReverseProxyTest {
 
         assertEquals(200, status(nginx.bareUrl() + "/metrics"));
         browser.go("/");
-        browser.seeText(".view", "can read /metrics without a token");
+        browser.seeText(".view", "Metrics readable without a token");
         assertTrue(isAlarmRaised());
     }
 
