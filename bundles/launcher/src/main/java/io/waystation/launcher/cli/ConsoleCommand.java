@@ -19,15 +19,19 @@ import picocli.CommandLine.Spec;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 
 /**
  * Base class of commands that call a node's HTTP API. Calls use the caller's permissions and are
  * audited under the caller's name. The exit code is 1 if the request is rejected or fails.
  */
 public abstract class ConsoleCommand implements Callable<Integer> {
+    private static final Set<String> EPOCH_COLUMNS = Set.of("createdMs", "expiresMs", "untilMs");
 
     @Mixin private ConsoleOptions console = new ConsoleOptions();
 
@@ -72,11 +76,11 @@ public abstract class ConsoleCommand implements Callable<Integer> {
         if (json) {
             out().println(objects);
         } else {
-            Table table = new Table(columns);
+            Table table = new Table(Stream.of(columns).map(this::heading).toArray(String[]::new));
             for (JsonNode object : objects) {
                 List<Object> row = new ArrayList<>();
                 for (String column : columns) {
-                    row.add(text(object.path(column)));
+                    row.add(cell(column, object.path(column)));
                 }
                 table.row(row.toArray());
             }
@@ -88,6 +92,22 @@ public abstract class ConsoleCommand implements Callable<Integer> {
     /** Prints a single object as a one-row table, or as a one-element array with {@code --json}. */
     public final void printOne(JsonNode object, String... columns) {
         print(JsonNodeFactory.instance.arrayNode().add(object), columns);
+    }
+
+    /** Scripts get the API's numbers instead. */
+    private boolean isShownAsTime(String column) {
+        return EPOCH_COLUMNS.contains(column) && !isPiped();
+    }
+
+    private String heading(String column) {
+        return isShownAsTime(column) ? column.replaceFirst("Ms$", "") : column;
+    }
+
+    private String cell(String column, JsonNode value) {
+        if (!isShownAsTime(column)) {
+            return text(value);
+        }
+        return value.asLong() > 0 ? Instant.ofEpochMilli(value.asLong()).toString() : "-";
     }
 
     private static String text(JsonNode value) {

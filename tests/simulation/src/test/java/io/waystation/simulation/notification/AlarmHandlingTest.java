@@ -55,7 +55,8 @@ final class AlarmHandlingTest {
 
             first.execute("alarm", "acknowledge", "FAULT", "--comment", "ticket 7");
             assertTrue(first.execute("alarm", "list").contains("ACKNOWLEDGED"));
-            first.execute("alarm", "silence", "FAULT", "--minutes", "60");
+            String printed = first.execute("alarm", "silence", "FAULT", "--minutes", "60");
+            assertTrue(printed.matches("(?s).*UNTIL\\R.* \\d{4}-\\S+Z\\s*"), printed);
             assertFalse(first.api().get("/cluster/check").path("passed").asBoolean());
             List<String> audited = cluster.admin().get("/audit").findValuesAsText("action");
             assertTrue(
