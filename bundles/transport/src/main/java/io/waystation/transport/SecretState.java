@@ -35,10 +35,11 @@ record SecretState(String current, List<String> held, List<String> retired) {
      * Returns the state for a start. A setting applies unless a rotation has replaced its value.
      */
     SecretState startingWith(String setting) {
-        boolean isReplaced =
-                retired.contains(hash(setting))
-                        || held.subList(0, held.size() - 1).contains(setting);
-        return isReplaced ? this : only(setting);
+        if (held.contains(setting)) {
+            // Only the rotation may retire the others, because peers may still prove them.
+            return after(ClusterSecret.Step.USE, setting).orElse(this);
+        }
+        return retired.contains(hash(setting)) ? this : only(setting);
     }
 
     /** Returns the state after a step, or empty if the step belongs to another rotation. */

@@ -137,6 +137,13 @@ final class SecretRotationTest {
     }
 
     @Test
+    void aSettingThatIsUpdatedDuringARotationRetiresNothing() throws IOException {
+        Path data = Files.createDirectory(directory.resolve("data"));
+        SecretStore.load(data, "old").advance(Step.ACCEPT, NEXT);
+        assertEquals(List.of(NEXT, "old"), SecretStore.load(data, NEXT).state().accepted());
+    }
+
+    @Test
     void aRetiredSecretDoesNotReturnButANewSettingApplies() throws IOException {
         Path data = Files.createDirectory(directory.resolve("data"));
         Path file = directory.resolve(ClusterSecret.FILE);

@@ -1,6 +1,7 @@
 package io.waystation.console;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.waystation.system.drill.AcknowledgedMessages;
 import io.waystation.system.drill.ThreeNodes;
@@ -8,6 +9,10 @@ import io.waystation.system.drill.ThreeNodes;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -38,8 +43,23 @@ final class RotationConsoleTest {
                 rotate(browser, nodes);
                 messages.awaitMoreIn("g1");
                 readmit(browser, nodes);
+                nodes.run("n3", "secrets", "rotate-cluster-secret");
                 messages.awaitMoreIn("g1");
                 assertEquals(Set.of(), messages.missing(nameServers));
+            }
+            for (String node : ThreeNodes.NAMES) {
+                assertNoSecretInLog(nodes.home(node));
+            }
+        }
+    }
+
+    private static void assertNoSecretInLog(Path home) throws IOException {
+        String log = Files.readString(home.resolve("log/waystation.log"));
+        for (String file : List.of("etc/cluster.secrets", "etc/secrets.keys")) {
+            for (String line : Files.readAllLines(home.resolve(file))) {
+                if (line.startsWith("accepted ") || line.startsWith("key ")) {
+                    assertFalse(log.contains(line.substring(line.lastIndexOf(' ') + 1)), file);
+                }
             }
         }
     }

@@ -17,7 +17,7 @@ import java.util.function.Consumer;
  * and the cluster secret. Thread-safe; changes throw FAILED without a controller leader.
  */
 public record IssuedTokens(KeyValueCache store, NodeTransport transport) {
-    private static final StoredDocument<Entries> STORED =
+    static final StoredDocument<Entries> STORED =
             new StoredDocument<>(DocumentType.JOIN_TOKENS, Entries.class);
 
     /**

@@ -12,6 +12,7 @@ import io.waystation.management.state.SecretCipher;
 import io.waystation.management.state.SecretEntries;
 import io.waystation.management.state.SecretView;
 import io.waystation.management.state.ValueFile;
+import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.secret.KeyRing;
 import io.waystation.spi.secret.SecretsKey;
@@ -30,7 +31,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Tests that the key file and the encrypted values of feature level 3 stay readable. */
+/** Tests that the key file and the encrypted values of feature levels 3 and 4 stay readable. */
 final class SecretFormatTest implements SecretCipher.Peers {
     private static final String MAIL = Setting.MAIL_PASSWORD.key();
 
@@ -66,6 +67,55 @@ final class SecretFormatTest implements SecretCipher.Peers {
                         .open("the recovery passphrase")
                         .orElseThrow()
                         .id());
+    }
+
+    @Test
+    void theCurrentKeyOpensThePreviousOnes() {
+        stored.put(
+                "secrets.previous",
+                "$enc1$13ec88b539796ae9$fZf/NuX05iWxQyoH+SELiInarVs7Lz8zK1LSjZm"
+                        + "uXljyjBJGq07c2/2aCtHWA5Xtu7CEjI5GMHu5gpjOwjBPt9O+FmuwNQhLRWF6y"
+                        + "tr9+LPktUA0CsVAg821I6AVt1EfF+qtWs1VGjkk8SR7+Et0z7LuUNLl");
+        SecretView view = open();
+        assertEquals(
+                List.of("7d4ac4cbb52bd540", "7a0e3aea581bbb3d"),
+                PreviousKeys.in(view, cipher.keyOf(view, false)).stream()
+                        .map(SecretsKey::id)
+                        .toList());
+        assertEquals(Map.of(MAIL, "pässword"), view.plain().values());
+    }
+
+    @Test
+    void thePreviousKeysFitTheirEntryAfterManyRotations() {
+        SecretsKey key = SecretsKey.generate();
+        for (int i = 0; i < 25; i++) {
+            SecretsKey next = SecretsKey.generate();
+            Map<String, String> change =
+                    Map.of(SecretEntries.PREVIOUS_KEYS, PreviousKeys.after(open(), key, next));
+            KeyValues values = open().stored();
+            assertEquals(
+                    "",
+                    values.exceededLimit(values.command(i, change, ClusterFeatures.latest()))
+                            .toString());
+            stored.putAll(change);
+            key = next;
+        }
+        assertEquals(20, PreviousKeys.in(open(), key).size());
+    }
+
+    @Test
+    void theInputOfARotationKeepsItsFormat() {
+        Map.of(
+                        "\n\n",
+                        new RotationInput(List.of(), "", ""),
+                        "n2,n3\n13ec88b539796ae9\n7 600000 ab key",
+                        new RotationInput(
+                                List.of("n2", "n3"), "13ec88b539796ae9", "7 600000 ab key"))
+                .forEach(
+                        (text, input) -> {
+                            assertEquals(text, input.encode());
+                            assertEquals(input, RotationInput.decode(text));
+                        });
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.waystation.simulation.restore;
 import static io.waystation.simulation.site.SiteNodes.assertRefused;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 
@@ -92,6 +94,59 @@ final class RotationTest {
             cluster.handOverTo(last.id().value());
             cluster.assertMessages("before", "down", "outdated");
             awaitUser(cluster, last);
+        }
+    }
+
+    @Test
+    void aRotationThatStopsHalfwayRaisesAnAlarmAndAnotherNodeFinishesIt() throws Exception {
+        try (TestCluster cluster = new TestCluster(directory, Shape.LISTED, 3, Map.of())) {
+            NodeTransport first = transport(cluster.nodes.getFirst());
+            // A directory in its place makes the file unwritable, even for root.
+            Path obstacle =
+                    Files.createDirectory(etc(cluster.nodes.getLast()).resolve(ClusterSecret.FILE));
+            JsonNode rotation = cluster.nodes.get(1).api().post(SECRET, Map.of());
+            await(cluster, rotation, "step", "Cannot store the cluster secret");
+            List<String> halfway = first.acceptedSecrets();
+            assertEquals(2, halfway.size());
+            assertFalse(hasAlarm(cluster));
+
+            cluster.nodes.get(1).kill();
+            await(cluster, rotation, "step", "unreachable nodes: " + cluster.names().get(1));
+            cluster.await("the alarm", () -> hasAlarm(cluster));
+            Files.delete(obstacle);
+            cluster.start(1);
+            await(cluster, rotation, "state", "DONE");
+            assertTrue(Collections.disjoint(halfway, first.acceptedSecrets()));
+            for (EmbeddedNode node : cluster.nodes) {
+                assertEquals(first.acceptedSecrets(), transport(node).acceptedSecrets());
+            }
+            cluster.await("the end of the alarm", () -> !hasAlarm(cluster));
+        }
+    }
+
+    private static boolean hasAlarm(TestCluster cluster) {
+        return cluster.admin()
+                .get("/alarms")
+                .findValuesAsText("name")
+                .contains("SECRET_ROTATION_UNFINISHED");
+    }
+
+    @Test
+    void rotationsAndExpiringTokensNeedAFinalizedUpgrade() throws Exception {
+        try (TestCluster cluster = new TestCluster(directory, Shape.JOINED, 1, Map.of())) {
+            EmbeddedNode node = cluster.nodes.getFirst();
+            node.stop();
+            Path features = node.data().resolve("cluster.properties");
+            Files.writeString(
+                    features,
+                    Files.readString(features).replaceAll("featureLevel=\\d+", "featureLevel=3"));
+            cluster.start(0);
+            cluster.send("upgraded");
+            for (String route : List.of(SECRET, KEY, "/join-tokens")) {
+                assertRefused("requires feature level 4", () -> node.api().post(route, Map.of()));
+            }
+            cluster.admin().post("/cluster/finalize-upgrade", Map.of());
+            await(cluster, node.api().post(SECRET, Map.of()), "state", "DONE");
         }
     }
 
