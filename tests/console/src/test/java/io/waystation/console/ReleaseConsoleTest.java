@@ -30,6 +30,7 @@ final class ReleaseConsoleTest {
                 RocketClient client = ClientVersion.V5_5_0.connect(node.nameServer());
                 RawConnection consumer = RawConnection.open(node.broker())) {
             ConsoleNode.setUp(browser, node.home());
+            node.run("group", "create", "billing");
             client.producer("shop").send(Outgoing.of("orders", "order-1"));
             assertTrue(pops(consumer));
             assertFalse(pops(consumer));
