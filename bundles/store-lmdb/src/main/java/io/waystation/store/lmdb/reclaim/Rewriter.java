@@ -75,19 +75,24 @@ final class Rewriter {
     private void copy(Segment source, SparseWriter writer) {
         source.checkPages();
         RecordScan scan = new RecordScan(source, 0);
-        for (List<BatchRecord> records = scan.next(); !records.isEmpty(); records = scan.next()) {
-            try (Liveness liveness = judge.get();
-                    SegmentView view = source.readOrThrow()) {
-                for (BatchRecord record : records) {
-                    writer.add(
-                            record,
-                            entry -> liveness.isLive(Liveness.Entry.of(entry)),
-                            view::endBefore);
-                }
-            }
-            scan.recycle();
+        while (copyStep(source, scan, writer)) {
             disk.require(writer.bytesOnDisk());
             pacer.pace();
+        }
+    }
+
+    /** Returns false at the segment's end. Most records are dead, so they are read in place. */
+    private boolean copyStep(Segment source, RecordScan scan, SparseWriter writer) {
+        try (Liveness liveness = judge.get();
+                SegmentView view = source.readOrThrow()) {
+            List<BatchRecord> records = scan.nextInPlace(view);
+            for (BatchRecord record : records) {
+                writer.add(
+                        record,
+                        entry -> liveness.isLive(Liveness.Entry.of(entry)),
+                        view::endBefore);
+            }
+            return !records.isEmpty();
         }
     }
 

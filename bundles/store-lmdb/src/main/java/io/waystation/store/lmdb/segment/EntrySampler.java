@@ -18,7 +18,6 @@ public final class EntrySampler {
     private final Segment segment;
     private final long strideBytes;
     private final SplittableRandom random;
-    private final CopyArena arena = new CopyArena();
     private long position;
     private long passedBytes;
     private long samples;
@@ -77,8 +76,7 @@ public final class EntrySampler {
                 position = chunk.endPosition();
                 passedBytes += chunk.bytes().limit();
                 if (nextSampleAt < passedBytes) {
-                    view.records(chunk, arena).forEach(record -> sample(record, sink));
-                    arena.recycle();
+                    view.recordsInPlace(chunk).forEach(record -> sample(record, sink));
                     break;
                 }
             }

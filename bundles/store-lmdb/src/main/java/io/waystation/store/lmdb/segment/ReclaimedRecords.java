@@ -49,7 +49,7 @@ public final class ReclaimedRecords {
 
     private List<BatchRecord> intactRecords(SegmentView view, SegmentView.Chunk chunk) {
         try {
-            return view.records(chunk, new CopyArena());
+            return view.records(chunk);
         } catch (StoreDamagedException recorded) {
             damagedParts++;
             return List.of();

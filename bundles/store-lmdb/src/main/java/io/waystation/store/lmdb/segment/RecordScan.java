@@ -5,6 +5,7 @@ import io.waystation.store.lmdb.env.ValueScrub;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 
 /**
  * Reads the records of a segment, or the excerpts of a sparse one, in steps. It verifies each, and
@@ -13,7 +14,6 @@ import java.util.List;
 public final class RecordScan {
     private final Segment segment;
     private final boolean isFromStart;
-    private final CopyArena arena = new CopyArena();
     private long position;
     private long scannedBytes;
 
@@ -33,33 +33,39 @@ public final class RecordScan {
      * @throws WaystationException if the segment is damaged or closed
      */
     public List<BatchRecord> next() {
-        List<BatchRecord> records = new ArrayList<>();
         try (SegmentView view = segment.readOrThrow()) {
-            long limit = scannedBytes + ValueScrub.STEP_BYTES;
-            while (scannedBytes < limit) {
-                SegmentView.Chunk chunk = view.chunkFrom(position);
-                if (chunk == null) {
-                    checkEnd(view.requireMeta());
-                    break;
-                }
-                if (chunk.position() > position && !segment.isSparse()) {
-                    checkGap(view, chunk);
-                }
-                for (BatchRecord record : view.records(chunk, arena)) {
-                    if (record.endPosition() > position) {
-                        records.add(record);
-                    }
-                }
-                scannedBytes += chunk.bytes().limit();
-                position = chunk.endPosition();
-            }
+            return next(view, view::records);
         }
-        return records;
     }
 
-    /** Lets the next step overwrite the records that were returned so far. */
-    public void recycle() {
-        arena.recycle();
+    /** Like {@link #next()}, but the records are valid only until the segment's view is closed. */
+    public List<BatchRecord> nextInPlace(SegmentView view) {
+        return next(view, view::recordsInPlace);
+    }
+
+    private List<BatchRecord> next(
+            SegmentView view, Function<SegmentView.Chunk, List<BatchRecord>> reader) {
+        List<BatchRecord> records = new ArrayList<>();
+
+        long limit = scannedBytes + ValueScrub.STEP_BYTES;
+        while (scannedBytes < limit) {
+            SegmentView.Chunk chunk = view.chunkFrom(position);
+            if (chunk == null) {
+                checkEnd(view.requireMeta());
+                break;
+            }
+            if (chunk.position() > position && !segment.isSparse()) {
+                checkGap(view, chunk);
+            }
+            for (BatchRecord record : reader.apply(chunk)) {
+                if (record.endPosition() > position) {
+                    records.add(record);
+                }
+            }
+            scannedBytes += chunk.bytes().limit();
+            position = chunk.endPosition();
+        }
+        return records;
     }
 
     /** Checks that the positions before a chunk are a gap in the log, to which no frame refers. */

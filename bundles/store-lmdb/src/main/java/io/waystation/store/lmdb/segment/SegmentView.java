@@ -81,9 +81,17 @@ public final class SegmentView implements AutoCloseable {
     }
 
     /** Returns verified copies of the records in a chunk. */
-    List<BatchRecord> records(Chunk chunk, CopyArena arena) {
+    List<BatchRecord> records(Chunk chunk) {
+        ByteBuffer copy =
+                ByteBuffer.allocate(chunk.bytes().limit()).put(chunk.bytes().duplicate()).flip();
+        return recordsInPlace(new Chunk(chunk.position(), copy));
+    }
+
+    /** Returns the verified records in a chunk. They are valid only as long as the chunk. */
+    List<BatchRecord> recordsInPlace(Chunk chunk) {
         List<BatchRecord> records = new ArrayList<>();
-        ByteBuffer rest = arena.copyOf(chunk.bytes());
+        ByteBuffer rest = chunk.bytes().duplicate();
+
         do {
             int at = rest.position();
             int length = rest.remaining() < Integer.BYTES ? 0 : rest.getInt(at);
