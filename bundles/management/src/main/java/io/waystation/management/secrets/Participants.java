@@ -54,7 +54,8 @@ record Participants(
                         throw Reason.FAILED.because(
                                 "ROTATION_AWAITS_NODES",
                                 "Waiting for unreachable nodes: {0}. Start them, or rotate again"
-                                        + " and exclude them",
+                                        + " and exclude them. A node that was excluded before also"
+                                        + " needs a new join token",
                                 String.join(", ", silent));
                     }
                     nodes.forEach(node -> run(work, node));
