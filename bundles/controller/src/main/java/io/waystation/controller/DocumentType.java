@@ -15,7 +15,7 @@ public enum DocumentType {
     ACCOUNT("account.", Scope.INSTALLATION, Secrecy.PLAIN, 1_000, 320),
     API_TOKEN("token.", Scope.INSTALLATION, Secrecy.PLAIN, 1_000, 64),
     LIMITED_ROLE("limited-role.", Scope.INSTALLATION, Secrecy.PLAIN, 32_000, 128),
-    LIMITED_ACCOUNT("limited-account.", Scope.INSTALLATION, Secrecy.PLAIN, 2_000, 320),
+    LIMITED_ACCOUNT("limited-account.", Scope.INSTALLATION, Secrecy.PLAIN, 2_000, 224),
     LIMITED_TOKEN("limited-token.", Scope.INSTALLATION, Secrecy.PLAIN, 2_000, 64),
     CLIENT_USER("client-user.", Scope.INSTALLATION, Secrecy.SECRET, 10_000, 5_120),
     ACCESS_CONTROL("access-control", Scope.INSTALLATION, Secrecy.PLAIN, 100),
