@@ -61,8 +61,11 @@ public final class Cluster implements AutoCloseable {
     private @Nullable Waystation client;
     private String connectedTo = "";
 
-    /** Whether the client was created with TLS. Plaintext connections fail once it is enforced. */
-    private boolean usesTls;
+    /**
+     * Whether TLS was enforced when the client was created. Otherwise it may hold plaintext
+     * connections, which fail from then on.
+     */
+    private boolean wasTlsEnforced;
 
     /**
      * The client that the current one has replaced. It stays open so that calls in flight can
@@ -202,8 +205,8 @@ public final class Cluster implements AutoCloseable {
         Waystation current = client;
         String latest = nameServers.get();
         String list = latest.isEmpty() ? connectedTo : latest;
-        boolean isTlsEnabled = tls.isEnabled();
-        if (current == null || !list.equals(connectedTo) || usesTls != isTlsEnabled) {
+        boolean isTlsEnforced = tls.isEnforced();
+        if (current == null || !list.equals(connectedTo) || wasTlsEnforced != isTlsEnforced) {
             if (list.isEmpty()) {
                 throw Reason.FAILED.because(
                         "NAME_SERVER_STARTING",
@@ -225,7 +228,7 @@ public final class Cluster implements AutoCloseable {
             closeRetired();
             retired = client;
             connectedTo = list;
-            usesTls = isTlsEnabled;
+            wasTlsEnforced = isTlsEnforced;
             client = current;
         }
         return current;
