@@ -147,7 +147,7 @@ say "3. Sending and receiving with the Apache RocketMQ Java client"
   fail "Sending or receiving failed; the node's log is $home/log/waystation.log"
 }
 
-say "   ... and with JMS (see docs/jms.md)"
+say "   ... and with JMS (see docs/tasks/jms.md)"
 provider=(installer/target/waystation/clients/waystation-jms-javax-*.jar)
 "$jdk/bin/java" -cp "installer/quickstart/target/classes:${provider[0]}:installer/quickstart/target/lib/*" \
   io.waystation.quickstart.JmsExample "waystation://$address" ||

@@ -72,7 +72,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations: {summary: "{{ $labels.instance }} uses over 80% of its file descriptors."}
-      # These two cover every alarm that has no rule above, with the severity that docs/alarms.md lists.
+      # These two cover every alarm that has no rule above, with the severity that docs/reference/alarms.md lists.
       - alert: WaystationCriticalAlarm
         expr: max by (cluster, name) (waystation_alarm_occurrences{severity="critical", name!~"NO_MASTER|GROUP_UNAVAILABLE|NODE_SILENT|DISK"}) > 0
         for: 30s

@@ -2,7 +2,7 @@
 <!--
   The template of a plugin: copy this folder, change the four lines marked "yours", and build it with "mvn package" wherever
   you like. It has no parent and knows nothing of Waystation but its SPI; sdk/README.txt of the installed
-  package and docs/plugins.md walk through it.
+  package and docs/reference/writing-plugins.md walk through it.
 -->
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"

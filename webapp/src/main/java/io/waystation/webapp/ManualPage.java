@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 final class ManualPage {
     /** The files of the manual, by their paths in the project. */
     static final Pattern FILES =
-            Pattern.compile("/(README[\\w.-]*\\.md|docs(/[\\w-]+){1,2}\\.(md|png))");
+            Pattern.compile("/(README[\\w.-]*\\.md|docs(/[\\w-]+){1,3}\\.(md|png|svg))");
 
     private static final List<Extension> EXTENSIONS =
             List.of(TablesExtension.create(), HeadingAnchorExtension.create());
@@ -30,7 +30,14 @@ final class ManualPage {
             <!doctype html>
             <meta name="viewport" content="width=device-width, initial-scale=1">
             <link rel="stylesheet" href="%1$smanual.css">
-            <header><a href="%1$smanual/README.md">Waystation manual</a></header>
+            <header>
+              <a href="%1$smanual/docs/README.md">Waystation manual</a>
+              <a href="%1$smanual/docs/zh/concepts/overview.md" lang="zh">中文</a>
+              <form action="%1$smanual/search" role="search">
+                <input type="search" name="q" aria-label="Search the manual" required>
+                <button>Search</button>
+              </form>
+            </header>
             <main>%2$s</main>
             """;
 
@@ -39,7 +46,7 @@ final class ManualPage {
     /**
      * Returns the page as HTML. All its URLs are relative, because a proxy may add a prefix.
      *
-     * @param path one of the {@link #FILES}
+     * @param path the page's path below the manual's root
      */
     static Document render(String path, String markdown) {
         Path file = Path.of(path);

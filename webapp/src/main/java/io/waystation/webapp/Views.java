@@ -74,138 +74,152 @@ final class Views {
             entry(
                     "overview.title",
                     VaadinIcon.DASHBOARD,
-                    tab(OverviewView.class, "overview.title", "console.md#health"),
-                    tab(AlarmsView.class, "alarms.title", "monitoring.md#alarms").byName(),
-                    tab(ChartsView.class, "charts.title", "console.md#chart-history"),
-                    tab(OperationsView.class, "operations.title", "long-operations.md"),
-                    tab(EventsView.class, "events.title", "console.md#events"));
+                    tab(OverviewView.class, "overview.title", "start/console.md#health"),
+                    tab(AlarmsView.class, "alarms.title", "tasks/monitoring.md#alarms").byName(),
+                    tab(ChartsView.class, "charts.title", "start/console.md#chart-history"),
+                    tab(OperationsView.class, "operations.title", "reference/long-operations.md"),
+                    tab(EventsView.class, "events.title", "start/console.md#events"));
 
     private static final Menu.Entry TOPICS =
             entry(
                     "topics.title",
                     VaadinIcon.RECORDS,
-                    tab(TopicsView.class, "topics.title", "topics.md").byName(),
-                    detail(TopicView.class, "topics.md").byName(),
-                    tab(TopicPoliciesView.class, "retention.title", "retention.md#topic-policies"),
-                    tab(StorageView.class, "storage.title", "storage.md"));
+                    tab(TopicsView.class, "topics.title", "tasks/topics.md").byName(),
+                    detail(TopicView.class, "tasks/topics.md").byName(),
+                    tab(
+                            TopicPoliciesView.class,
+                            "retention.title",
+                            "tasks/retention.md#topic-policies"),
+                    tab(StorageView.class, "storage.title", "tasks/storage.md"));
 
     private static final Menu.Entry GROUPS =
             entry(
                     "groups.title",
                     VaadinIcon.GROUP,
-                    tab(GroupsView.class, "groups.title", "console-messages.md").byName(),
-                    detail(GroupView.class, "console-messages.md").byName());
+                    tab(GroupsView.class, "groups.title", "tasks/console-messages.md").byName(),
+                    detail(GroupView.class, "tasks/console-messages.md").byName());
 
     private static final Menu.Entry MESSAGES =
             entry(
                     "messages.title",
                     VaadinIcon.ENVELOPE_O,
-                    tab(MessagesView.class, "messages.title", "console-messages.md#browse-messages")
+                    tab(
+                                    MessagesView.class,
+                                    "messages.title",
+                                    "tasks/console-messages.md#browse-messages")
                             .byName());
 
     private static final Menu.Entry JMS =
             entry(
                     "jms.title",
                     VaadinIcon.EXCHANGE,
-                    tab(JmsView.class, "jms.title", "jms-broker.md#management").byName(),
-                    detail(JmsQueueView.class, "jms-broker.md#management").byName(),
-                    detail(JmsTopicView.class, "jms-broker.md#management").byName());
+                    tab(JmsView.class, "jms.title", "tasks/jms-broker.md#management").byName(),
+                    detail(JmsQueueView.class, "tasks/jms-broker.md#management").byName(),
+                    detail(JmsTopicView.class, "tasks/jms-broker.md#management").byName());
 
     private static final Menu.Entry APPLICATIONS =
             entry(
                     "menu.applications",
                     VaadinIcon.CONNECT,
-                    tab(ConnectionsView.class, "connections.title", "connections.md"),
-                    tab(OnboardingView.class, "onboarding.title", "applications.md"),
-                    detail(WelcomeView.class, "applications.md"),
-                    tab(ClientUsersView.class, "clientUsers.title", "security.md#access-control")
+                    tab(ConnectionsView.class, "connections.title", "tasks/connections.md"),
+                    tab(OnboardingView.class, "onboarding.title", "start/applications.md"),
+                    detail(WelcomeView.class, "start/applications.md"),
+                    tab(
+                                    ClientUsersView.class,
+                                    "clientUsers.title",
+                                    "tasks/security.md#access-control")
                             .needs(Role.ADMINISTRATOR),
-                    tab(QuotasView.class, "quotas.title", "quotas.md"));
+                    tab(QuotasView.class, "quotas.title", "tasks/quotas.md"));
 
     private static final Menu.Entry CLUSTER =
             entry(
                     "menu.cluster",
                     VaadinIcon.CLUSTER,
-                    tab(NodesView.class, "nodes.title", "cluster.md"),
-                    detail(NodeView.class, "maintenance.md"),
-                    detail(AddNodeView.class, "first-cluster.md#3-join-two-nodes"),
-                    detail(SetupWizardView.class, "first-cluster.md#2-create-the-cluster"),
-                    tab(BrokerGroupsView.class, "brokerGroups.title", "cluster.md"),
-                    detail(BrokerGroupView.class, "maintenance.md#election-history"),
-                    tab(ZonesView.class, "zones.title", "zones.md"),
-                    tab(UpgradeView.class, "rolling.title", "upgrading.md"),
-                    tab(PluginsView.class, "plugins.title", "plugins.md"),
-                    tab(LogView.class, "log.title", "monitoring.md#support-bundle")
+                    tab(NodesView.class, "nodes.title", "tasks/cluster.md"),
+                    detail(NodeView.class, "tasks/maintenance.md"),
+                    detail(AddNodeView.class, "start/first-cluster.md#3-join-two-nodes"),
+                    detail(SetupWizardView.class, "start/first-cluster.md#2-create-the-cluster"),
+                    tab(BrokerGroupsView.class, "brokerGroups.title", "tasks/cluster.md"),
+                    detail(BrokerGroupView.class, "tasks/maintenance.md#election-history"),
+                    tab(ZonesView.class, "zones.title", "concepts/zones.md"),
+                    tab(UpgradeView.class, "rolling.title", "tasks/upgrading.md"),
+                    tab(PluginsView.class, "plugins.title", "tasks/plugins.md"),
+                    tab(LogView.class, "log.title", "tasks/monitoring.md#support-bundle")
                             .needs(Role.OPERATOR));
 
     private static final Menu.Entry SITES =
             entry(
                     "sites.title",
                     VaadinIcon.GLOBE,
-                    tab(SitesView.class, "sites.title", "disaster-recovery.md"));
+                    tab(SitesView.class, "sites.title", "tasks/disaster-recovery.md"));
 
     private static final Menu.Entry BACKUPS =
             entry(
                     "backups.title",
                     VaadinIcon.ARCHIVE,
-                    tab(BackupsView.class, "backups.title", "backup.md"),
-                    tab(RestoreView.class, "restore.title", "restore.md").needs(Role.ADMINISTRATOR),
-                    tab(QuarantineView.class, "quarantine.title", "quarantine.md"));
+                    tab(BackupsView.class, "backups.title", "tasks/backup.md"),
+                    tab(RestoreView.class, "restore.title", "tasks/restore.md")
+                            .needs(Role.ADMINISTRATOR),
+                    tab(QuarantineView.class, "quarantine.title", "tasks/quarantine.md"));
 
     private static final Menu.Entry USERS =
             entry(
                     "users.title",
                     VaadinIcon.USER,
-                    tab(UsersView.class, "users.title", "console.md#roles-and-sessions")
+                    tab(UsersView.class, "users.title", "start/console.md#roles-and-sessions")
                             .needs(Role.ADMINISTRATOR),
-                    tab(RolesView.class, "roles.title", "roles.md").needs(Role.ADMINISTRATOR),
-                    tab(SignInView.class, "signIn.title", "sign-in.md").needs(Role.ADMINISTRATOR),
-                    tab(ApiTokensView.class, "tokens.title", "monitoring.md#api-tokens")
+                    tab(RolesView.class, "roles.title", "tasks/roles.md").needs(Role.ADMINISTRATOR),
+                    tab(SignInView.class, "signIn.title", "tasks/sign-in.md")
                             .needs(Role.ADMINISTRATOR),
-                    tab(SessionsView.class, "sessions.title", "console.md#roles-and-sessions")
+                    tab(ApiTokensView.class, "tokens.title", "tasks/monitoring.md#api-tokens")
+                            .needs(Role.ADMINISTRATOR),
+                    tab(SessionsView.class, "sessions.title", "start/console.md#roles-and-sessions")
                             .needs(Role.ADMINISTRATOR));
 
     private static final Menu.Entry SECURITY =
             entry(
                     "menu.security",
                     VaadinIcon.LOCK,
-                    tab(TlsView.class, "tls.title", "tls.md"),
+                    tab(TlsView.class, "tls.title", "tasks/tls.md"),
                     tab(
                                     ClientCertificatesView.class,
                                     "certificates.title",
-                                    "client-certificates.md")
+                                    "tasks/client-certificates.md")
                             .needs(Role.ADMINISTRATOR),
-                    tab(SecretsView.class, "secrets.title", "secrets.md"),
-                    tab(AuditView.class, "audit.title", "console.md#audit-log")
+                    tab(SecretsView.class, "secrets.title", "tasks/secrets.md"),
+                    tab(AuditView.class, "audit.title", "start/console.md#audit-log")
                             .needs(Role.ADMINISTRATOR),
-                    tab(SyslogView.class, "syslog.title", "monitoring.md#audit-to-syslog")
+                    tab(SyslogView.class, "syslog.title", "tasks/monitoring.md#audit-to-syslog")
                             .needs(Role.ADMINISTRATOR));
 
     private static final Menu.Entry SETTINGS =
             entry(
                     "settings.title",
                     VaadinIcon.COG,
-                    tab(SettingsView.class, "menu.general", "settings.md")
+                    tab(SettingsView.class, "menu.general", "tasks/settings.md")
                             .needs(Role.ADMINISTRATOR),
-                    tab(OutboundView.class, "outbound.title", "outbound.md")
+                    tab(OutboundView.class, "outbound.title", "tasks/outbound.md")
                             .needs(Role.ADMINISTRATOR),
                     tab(
                             NodeSettingsView.class,
                             "configuration.tab.nodes",
-                            "settings.md#node-settings"),
+                            "tasks/settings.md#node-settings"),
                     tab(
                             GroupSettingsView.class,
                             "configuration.tab.groups",
-                            "configuration.md#cluster-configuration"),
+                            "reference/configuration.md#cluster-configuration"),
                     tab(
                             EffectiveSettingsView.class,
                             "configuration.tab.effective",
-                            "configuration.md#scopes"),
+                            "reference/configuration.md#scopes"),
                     tab(
                             HistoryView.class,
                             "configuration.tab.history",
-                            "configuration.md#cluster-configuration"),
-                    tab(DefinitionsView.class, "configuration.tab.definitions", "definitions.md"));
+                            "reference/configuration.md#cluster-configuration"),
+                    tab(
+                            DefinitionsView.class,
+                            "configuration.tab.definitions",
+                            "tasks/definitions.md"));
 
     static final Menu MENU =
             new Menu(
@@ -222,7 +236,7 @@ final class Views {
                             USERS,
                             SECURITY,
                             SETTINGS),
-                    List.of(detail(AccountView.class, "console.md#lost-password").byName()));
+                    List.of(detail(AccountView.class, "start/console.md#lost-password").byName()));
 
     private Views() {}
 

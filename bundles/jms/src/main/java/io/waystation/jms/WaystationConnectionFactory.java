@@ -43,9 +43,9 @@ import javax.naming.StringRefAddr;
  * new WaystationConnectionFactory("waystation://host:9876,host2:9876?failoverTimeoutMs=-1")
  * }</pre>
  *
- * <p>The URL lists name servers and may have options; see {@code docs/jms.md}. It is validated when
- * a connection is created. Bean properties override URL options. The serialized form and the JNDI
- * reference include the password. Thread-safe.
+ * <p>The URL lists name servers and may have options; see {@code docs/tasks/jms.md}. It is
+ * validated when a connection is created. Bean properties override URL options. The serialized form
+ * and the JNDI reference include the password. Thread-safe.
  */
 public class WaystationConnectionFactory
         implements QueueConnectionFactory,
@@ -133,7 +133,7 @@ public class WaystationConnectionFactory
 
     /**
      * Sets whether new connections understand the destination names and scheduling properties of
-     * ActiveMQ, Artemis and IBM MQ; see {@code docs/jms-vendor-syntax.md}.
+     * ActiveMQ, Artemis and IBM MQ; see {@code docs/reference/jms-vendor-syntax.md}.
      */
     public void setVendorSyntax(boolean vendorSyntax) {
         this.vendorSyntax = vendorSyntax;

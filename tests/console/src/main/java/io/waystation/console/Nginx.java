@@ -21,7 +21,7 @@ import javax.net.ssl.TrustManagerFactory;
 
 /**
  * An nginx process on loopback with two servers in front of one console: the example of {@code
- * docs/reverse-proxy.md}, and one with nothing but {@code proxy_pass}.
+ * docs/tasks/reverse-proxy.md}, and one with nothing but {@code proxy_pass}.
  */
 final class Nginx implements AutoCloseable {
 
@@ -59,7 +59,7 @@ final class Nginx implements AutoCloseable {
 
     /** Returns the manual's example with only its ports and its directory replaced. */
     private String example(String console) throws IOException {
-        String page = Files.readString(Locations.root().resolve("docs/reverse-proxy.md"));
+        String page = Files.readString(Locations.root().resolve("docs/tasks/reverse-proxy.md"));
         String example = page.split("```nginx\n", -1)[1].split("```", -1)[0];
         example = replace(example, "listen 443 ", "listen 127.0.0.1:" + port + " ");
         example = replace(example, "127.0.0.1:8180", console);

@@ -26,7 +26,7 @@ import java.util.concurrent.TimeUnit;
  * Tests the growth of a cluster in a browser, under load and without editing any file. Three nodes
  * with default settings become a cluster with three zones and three broker groups. A fourth node
  * then replaces the first, and all nodes are restarted. TLS and access control are enabled, as the
- * setup wizard proposes. The test takes the screenshots of {@code docs/first-cluster.md}.
+ * setup wizard proposes. The test takes the screenshots of {@code docs/start/first-cluster.md}.
  */
 @Tag("full")
 @Tag("console-cluster")

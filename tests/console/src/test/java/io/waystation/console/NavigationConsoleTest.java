@@ -64,11 +64,20 @@ final class NavigationConsoleTest {
         browser.openPage("audit");
         browser.go("/" + browser.see("#manual").getDomAttribute("href"));
         browser.seeText(":target", "Audit log");
-        assertEquals(true, browser.script("return document.images[0].naturalWidth > 0"));
         browser.picture("help");
         browser.click("header a");
-        browser.click("a[href='docs/tls.md']");
+        browser.click("a[href='tasks/tls.md']");
         browser.seeText("h1", "TLS");
+
+        browser.see("header input").sendKeys("lost QUORUM", Keys.ENTER);
+        browser.seeText("h1", "Search");
+        browser.picture("help-search");
+        browser.click("dt a");
+        browser.seeText(":target", "Lost quorum");
+
+        browser.go("/manual/docs/console.md#health");
+        browser.seeText(":target", "Health");
+        assertEquals(true, browser.script("return document.images[0].naturalWidth > 0"));
     }
 
     @Test

@@ -61,7 +61,7 @@ final class ResilienceConsoleTest {
             browser.click("#repair-cluster");
             browser.click("#below-min-zones vaadin-radio-button:first-of-type");
             browser.seeText("#preview", "belowMinZones: refuse → degrade");
-            browser.seeText("#preview", "the third can be a witness");
+            browser.seeText("#preview", "the third can be a tie-breaker");
             browser.picture("repair");
             browser.click("#submit");
             browser.seeNotification("Cluster repaired.");

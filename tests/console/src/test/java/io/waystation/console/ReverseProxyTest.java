@@ -31,7 +31,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/** Uses the console and the API through nginx, as {@code docs/reverse-proxy.md} describes. */
+/** Uses the console and the API through nginx, as {@code docs/tasks/reverse-proxy.md} describes. */
 @Tag("full")
 @Tag("security")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

@@ -10,8 +10,8 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * Follows {@code docs/first-cluster.md}: nodes without any setting, behind tunnels, in the tabs of
- * one browser.
+ * Follows {@code docs/start/first-cluster.md}: nodes without any setting, behind tunnels, in the
+ * tabs of one browser.
  */
 @Tag("full")
 @Tag("console-cluster")

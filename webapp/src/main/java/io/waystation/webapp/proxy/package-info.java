@@ -1,4 +1,6 @@
-/** Serves the console and the API behind a reverse proxy; see {@code docs/reverse-proxy.md}. */
+/**
+ * Serves the console and the API behind a reverse proxy; see {@code docs/tasks/reverse-proxy.md}.
+ */
 @NullMarked
 package io.waystation.webapp.proxy;
 

@@ -7,7 +7,7 @@ import com.vaadin.flow.component.html.AnchorTarget;
 public final class HelpLink extends Anchor {
     private static final long serialVersionUID = 1;
 
-    /** Creates a link to a page such as {@code security.md#access-control}. */
+    /** Creates a link to a page such as {@code tasks/security.md#access-control}. */
     public HelpLink(String page) {
         setId("manual");
         setText(getTranslation("layout.help"));

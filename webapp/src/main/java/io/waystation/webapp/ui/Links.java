@@ -94,7 +94,9 @@ public final class Links {
         return page + "?" + FILTER + "=" + encode(text);
     }
 
-    /** Returns the URL of a page of the manual, such as {@code security.md#access-control}. */
+    /**
+     * Returns the URL of a page of the manual, such as {@code tasks/security.md#access-control}.
+     */
     public static String manual(String page) {
         return "manual/docs/" + page;
     }

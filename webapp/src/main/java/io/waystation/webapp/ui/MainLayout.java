@@ -34,7 +34,7 @@ public final class MainLayout extends AppLayout implements BeforeEnterObserver {
 
     private final PageTabs tabs = new PageTabs();
     private final Div page = new Div(tabs);
-    private final HelpLink help = new HelpLink("console.md");
+    private final HelpLink help = new HelpLink("start/console.md");
 
     public MainLayout() {
         page.addClassName("page");

@@ -39,7 +39,7 @@ public record Menu(List<Entry> entries, List<Page> unlisted) {
      * A routed view.
      *
      * @param titleKey the translation key of its tab; empty if it has none
-     * @param help its page of the manual, such as {@code security.md#access-control}
+     * @param help its page of the manual, such as {@code tasks/security.md#access-control}
      * @param role the least role to which it is offered. Management enforces permissions separately
      * @param isByName whether it is also open to roles that are limited to names
      */

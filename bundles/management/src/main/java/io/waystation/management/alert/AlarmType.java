@@ -93,7 +93,7 @@ public record AlarmType(
                 "log?node={node}",
                 "",
                 "",
-                "alarms.md",
+                "reference/alarms.md",
                 List.of(),
                 false,
                 false,

@@ -78,7 +78,7 @@ public record Finding(
         ZONE_STOPS_CONTROLLER(
                 Severity.ERROR,
                 "The controller loses its quorum without any one of these zones: {1}. It needs"
-                        + " voters in three zones; the third can be a witness."),
+                        + " voters in three zones; the third can be a tie-breaker."),
         ZONE_STOPS_ROUTING(Severity.ERROR, "All running name servers are in zone {1}."),
         ZONE_STOPS_WRITES(
                 Severity.ERROR,

@@ -1,5 +1,5 @@
 # The catalog of alarms. AlarmType describes the fields. Among alarms of one severity, the earlier
-# one is the more urgent. After a change, regenerate docs/alarms.md with ReferenceTest.
+# one is the more urgent. After a change, regenerate docs/reference/alarms.md with ReferenceTest.
 
 # Availability
 - name: NO_NAME_SERVER
@@ -15,7 +15,7 @@
     message: 所有 NameServer 均不可达
     remedy: 请启动具有 NameServer 角色的节点。
   page: nodes
-  manual: troubleshooting.md#symptoms
+  manual: tasks/troubleshooting.md#symptoms
   hides: [cluster, node, replica, group, queue]
   ownKind: true
 
@@ -32,7 +32,7 @@
     message: 控制器没有 Leader，无法进行故障切换
     remedy: 请启动多数投票节点。
   page: nodes
-  manual: recovery.md#lost-quorum
+  manual: tasks/recovery.md#lost-quorum
   hides: [group, replica]
   ownKind: true
 
@@ -49,7 +49,7 @@
     message: Broker 组 {of} 没有主节点
     remedy: 请启动该组的节点。若同步副本均无法恢复，请强制选举。
   page: broker-groups/details?name={group}
-  manual: recovery.md#unclean-election
+  manual: tasks/recovery.md#unclean-election
   hides: [queue]
   ownKind: true
 
@@ -66,7 +66,7 @@
     message: Broker 组 {subject} 在节点 {of} 上的主节点无法为客户端提供服务
     remedy: 请排除探测报告的原因。
   page: broker-groups/details?name={subject}
-  manual: probes.md#results
+  manual: reference/probes.md#results
   hides: [queue]
   ownKind: true
 
@@ -83,7 +83,7 @@
     message: 节点 {of} 的客户端端口 {subject} 不可达
     remedy: 请检查防火墙和节点证书。
   page: nodes/details?name={node}
-  manual: probes.md
+  manual: reference/probes.md
   causedByRestart: true
   ownKind: true
 
@@ -100,7 +100,7 @@
     message: 节点 {of} 不可达
     remedy: 请启动该节点；若已丢失，请替换。
   page: nodes
-  manual: cluster.md#replace-a-node
+  manual: tasks/cluster.md#replace-a-node
   hides: [node, replica]
   causedByRestart: true
   ownKind: true
@@ -118,7 +118,7 @@
     message: 用户 {subject} 发起了计划内重启，从节点 {of} 开始。节点在 {value} 分钟内未恢复才会告警
     remedy: 无需处理。
   page: nodes
-  manual: monitoring.md#planned-restarts
+  manual: tasks/monitoring.md#planned-restarts
 
 - name: REPEATED_ELECTIONS
   severity: warning
@@ -132,7 +132,7 @@
     remedy: 请排除原因，或增大故障检测时间。
   page: configuration
   command: waystation config set cluster.failureDetectionMs=TIME
-  manual: high-availability.md#failure-detection
+  manual: concepts/high-availability.md#failure-detection
 
 - name: FLOATING_ADDRESS
   severity: error
@@ -145,7 +145,7 @@
     title: 浮动地址不可用
     remedy: 请检查该地址及节点的网络权限。
   page: broker-groups/details?name={group}
-  manual: floating-address.md
+  manual: tasks/floating-address.md
 
 # Replicas and voters
 - name: REPLICA_STOPPED
@@ -159,7 +159,7 @@
     title: 副本已停止
     remedy: 请排除节点日志中的错误，然后重启节点。
   page: log?node={node}
-  manual: recovery.md#corrupt-data
+  manual: tasks/recovery.md#corrupt-data
 
 - name: REPLICA_BEHIND
   severity: warning
@@ -174,7 +174,7 @@
     message: 副本 {of} 未同步或落后较多：{value} 字节
     remedy: 若无法追上，请检查其磁盘和网络。
   page: broker-groups/details?name={group}
-  manual: replication.md
+  manual: reference/replication.md
   causedByRestart: true
   ownKind: true
 
@@ -191,7 +191,7 @@
     message: 副本 {of} 报告节点 {subject} 上的日志不一致
     remedy: 请检查磁盘。健康副本会重建此副本；若没有，请从备份恢复。
   page: broker-groups/details?name={group}
-  manual: recovery.md#diverged-replicas
+  manual: tasks/recovery.md#diverged-replicas
   repeatedByMaster: true
   ownKind: true
 
@@ -206,7 +206,7 @@
     title: 副本损坏
     remedy: 请检查磁盘。健康副本会重建此副本；若没有，请从备份恢复。
   page: broker-groups/details?name={group}
-  manual: scrub.md#repair
+  manual: reference/scrub.md#repair
   repeatedByMaster: true
 
 - name: REPLICA_AHEAD
@@ -221,7 +221,7 @@
     remedy: 请重新发布隔离区中的消息。
   page: quarantine
   command: waystation quarantine republish ID
-  manual: quarantine.md
+  manual: tasks/quarantine.md
 
 - name: ELECTED_WITHOUT_REPLICA
   severity: error
@@ -235,7 +235,7 @@
     remedy: 请启动缺席的节点；若已丢失，请移除其副本。
   page: broker-groups/details?name={group}
   command: waystation broker-group remove-replica {group} NODE
-  manual: replication.md#elections-after-a-restart
+  manual: reference/replication.md#elections-after-a-restart
 
 - name: BELOW_MIN_ZONES
   severity: warning
@@ -248,7 +248,7 @@
     title: 同步的可用区不足
     remedy: 请启动缺失可用区的节点，或在其他可用区添加副本。
   page: broker-groups/details?name={group}
-  manual: resilience.md#copies-in-several-zones
+  manual: tasks/resilience.md#copies-in-several-zones
 
 - name: QUARANTINE
   severity: warning
@@ -262,7 +262,7 @@
     remedy: 恢复之后出现属正常现象。请重新发布或导出所需消息，然后删除条目。
   page: quarantine
   command: waystation quarantine republish ID
-  manual: quarantine.md
+  manual: tasks/quarantine.md
 
 - name: QUARANTINE_FULL
   severity: error
@@ -276,7 +276,7 @@
     remedy: 请重新发布或导出一个条目，然后将其删除。
   page: quarantine
   command: waystation quarantine remove ID
-  manual: quarantine.md#space
+  manual: tasks/quarantine.md#space
 
 - name: VOTER_DAMAGED
   severity: error
@@ -289,7 +289,7 @@
     title: 控制器投票节点损坏
     remedy: 请检查磁盘。其他投票节点会重建此节点。
   page: log?node={node}
-  manual: replication.md#damaged-voters
+  manual: reference/replication.md#damaged-voters
 
 - name: VOTER_REBUILT
   severity: warning
@@ -302,7 +302,7 @@
     title: 控制器投票节点已重建
     remedy: 请检查磁盘。
   page: log?node={node}
-  manual: replication.md#damaged-voters
+  manual: reference/replication.md#damaged-voters
 
 - name: VOTERS_DISAGREE
   severity: critical
@@ -315,7 +315,7 @@
     title: 控制器投票节点状态不一致
     remedy: 请启动所有投票节点；若告警仍在，请恢复控制器。
   page: nodes
-  manual: replication.md#damaged-voters
+  manual: reference/replication.md#damaged-voters
 
 - name: VOTER_SUPERSEDED
   severity: warning
@@ -329,7 +329,7 @@
     remedy: 请重新发布隔离区中的消息。
   page: quarantine
   command: waystation quarantine republish ID
-  manual: recovery.md#lost-quorum
+  manual: tasks/recovery.md#lost-quorum
 
 # Nodes
 - name: FOREIGN_CLUSTER
@@ -344,7 +344,7 @@
     remedy: 请更正 cluster.nodes，或停止并重置集群 ID 错误的节点。
   page: nodes
   command: waystation node reset
-  manual: cluster.md#node-identity
+  manual: tasks/cluster.md#node-identity
 
 - name: NODE_REJOINING
   severity: error
@@ -358,12 +358,12 @@
     remedy: 请启动其他节点；若已永久丢失，请停止并重置此节点。
   page: nodes
   command: waystation node reset --new-cluster
-  manual: cluster.md#node-identity
+  manual: tasks/cluster.md#node-identity
 
 - name: DUPLICATE_NODE
   severity: warning
   scope: node
-  condition: a copy of a running node, or a [replaced machine](cluster.md#replace-a-node), was refused within the last 10 minutes
+  condition: a copy of a running node, or a [replaced machine](../tasks/cluster.md#replace-a-node), was refused within the last 10 minutes
   en:
     title: Duplicate node refused
     remedy: Add nodes with a join token, not by copying one.
@@ -372,7 +372,7 @@
     remedy: 请使用加入令牌添加节点，不要复制节点。
   page: nodes
   command: waystation join-token create
-  manual: cluster.md#node-identity
+  manual: tasks/cluster.md#node-identity
 
 - name: MEMBERSHIP_NOT_RECORDED
   severity: error
@@ -385,7 +385,7 @@
     title: 集群成员身份未保存
     remedy: 请将节点的 etc 目录设为可写。
   page: log?node={node}
-  manual: cluster.md#node-identity
+  manual: tasks/cluster.md#node-identity
 
 - name: CLOCK_SKEW
   severity: error
@@ -397,7 +397,7 @@
   zh:
     title: 时钟不一致
     remedy: 请同步时钟。
-  manual: cluster.md#clocks
+  manual: tasks/cluster.md#clocks
 
 - name: SETTING_IGNORED
   severity: warning
@@ -410,7 +410,7 @@
     title: 配置项未生效
     remedy: 请为整个集群保存所需的值。
   page: configuration
-  manual: configuration.md#data-settings
+  manual: reference/configuration.md#data-settings
 
 - name: LIMIT_NEAR
   severity: warning
@@ -424,7 +424,7 @@
     title: 即将达到共享上限
     message: "{of}: {detail}"
     remedy: 请清理不再使用的资源，或提高上限。
-  manual: limits.md#alarms-before-a-limit
+  manual: reference/limits.md#alarms-before-a-limit
 
 - name: METADATA_LIMIT
   severity: warning
@@ -437,7 +437,7 @@
     title: 主题、消费组或位点过多
     remedy: 请删除不再使用的主题和消费组。
   page: topics
-  manual: limits.md#names-and-counts
+  manual: reference/limits.md#names-and-counts
 
 # Disks and retention
 - name: DISK_STALLED
@@ -453,7 +453,7 @@
     message: 节点 {of} 的磁盘已 {value} 秒无响应
     remedy: 请检查磁盘。
   page: nodes/details?name={node}
-  manual: recovery.md#stalled-disks
+  manual: tasks/recovery.md#stalled-disks
   ownKind: true
 
 - name: DISK_SLOW
@@ -467,12 +467,12 @@
     title: 磁盘缓慢
     remedy: 请检查磁盘。
   page: nodes/details?name={node}
-  manual: recovery.md#failing-masters
+  manual: tasks/recovery.md#failing-masters
 
 - name: DISK_FULL
   severity: critical
   scope: replica
-  condition: a replica's disk has reached the reserve, or a [large holder](storage.md#alarms) is refused
+  condition: a replica's disk has reached the reserve, or a [large holder](../tasks/storage.md#alarms) is refused
   en:
     title: Disk full
     message: Replica {of} has no disk space for new messages
@@ -482,7 +482,7 @@
     message: 副本 {of} 的磁盘已无空间写入新消息
     remedy: 请消费堆积的消息、缩短保留时间或扩容。
   page: broker-groups/storage
-  manual: retention.md#alarms
+  manual: tasks/retention.md#alarms
   ownKind: true
 
 - name: DISK
@@ -498,7 +498,7 @@
     message: 节点 {of} 的磁盘已使用 {value}%
     remedy: 请缩短保留时间或扩容。
   page: broker-groups/storage
-  manual: storage.md
+  manual: tasks/storage.md
   ownKind: true
 
 - name: DISK_PRESSURE
@@ -514,7 +514,7 @@
     message: 副本 {of} 的磁盘空间被仍需保留的数据占用
     remedy: 请消费堆积的消息、扩容，或释放未消费的消息。
   button: release-space
-  manual: retention.md#alarms
+  manual: tasks/retention.md#alarms
   ownKind: true
 
 - name: DISK_HOLDERS
@@ -530,7 +530,7 @@
     message: 未消费的消息即将占满副本 {of} 的磁盘
     remedy: 请消费或清除最大的堆积。
   page: broker-groups/storage
-  manual: storage.md#alarms
+  manual: tasks/storage.md#alarms
   ownKind: true
 
 - name: FILE_DAMAGED
@@ -544,7 +544,7 @@
     title: 文件损坏
     remedy: 请检查磁盘，并查看丢失的内容。
   page: log?node={node}
-  manual: scrub.md#other-files
+  manual: reference/scrub.md#other-files
 
 - name: TOPIC_QUOTA_REACHED
   severity: warning
@@ -559,7 +559,7 @@
     message: 主题 {subject} 在 {of} 上已达到存储配额
     remedy: 请消费或清除该主题，或提高其配额。
   page: broker-groups/storage
-  manual: storage.md#alarms
+  manual: tasks/storage.md#alarms
   ownKind: true
 
 - name: TOPIC_QUOTA_NEAR
@@ -575,7 +575,7 @@
     message: 主题 {subject} 在 {of} 上已使用存储配额的 {value} %
     remedy: 请消费或清除该主题，或提高其配额。
   page: broker-groups/storage
-  manual: storage.md#alarms
+  manual: tasks/storage.md#alarms
   ownKind: true
 
 - name: UNREAD_DELETED
@@ -591,7 +591,7 @@
     message: 副本 {of} 删除了 {value} 条未消费的消息
     remedy: 请检查消费者，或延长保留时间。
   page: groups
-  manual: retention.md#alarms
+  manual: tasks/retention.md#alarms
   ownKind: true
 
 - name: UNREAD_EXPIRING
@@ -607,7 +607,7 @@
     message: "{of} 上有 {value} 条未消费的消息即将被删除"
     remedy: 请检查消费者，或延长保留时间。
   page: groups
-  manual: retention.md#alarms
+  manual: tasks/retention.md#alarms
   ownKind: true
 
 - name: RETENTION_PAUSED
@@ -623,7 +623,7 @@
     message: 时钟跳变或长时间停机，{of} 的按时间清理暂停 {value} 小时
     remedy: 请检查时钟，然后恢复清理。
   button: resume-retention
-  manual: retention.md#alarms
+  manual: tasks/retention.md#alarms
   ownKind: true
 
 - name: RETENTION_HELD
@@ -639,7 +639,7 @@
     message: "{of} 的保留上限等待确认，确认后将删除 {value} 条未消费消息"
     remedy: 请确认或修改上限。
   button: confirm-retention
-  manual: retention.md#unconfirmed-limits
+  manual: tasks/retention.md#unconfirmed-limits
   ownKind: true
 
 - name: RECLAIM_FAILED
@@ -653,7 +653,7 @@
     title: 磁盘空间回收失败
     remedy: 请释放磁盘空间，或重建副本。
   page: broker-groups/storage
-  manual: retention.md#alarms
+  manual: tasks/retention.md#alarms
 
 # Consumers
 - name: CONSUMER_ABSENT
@@ -669,7 +669,7 @@
     message: "消费组 {of} 没有消费者，消费延迟为 {value} 秒"
     remedy: 请启动其消费者；如不再使用，请删除该消费组。
   page: groups/details?name={group}
-  manual: console-messages.md#consumer-alarms
+  manual: tasks/console-messages.md#consumer-alarms
 
 - name: CONSUMER_DELAY
   severity: warning
@@ -684,7 +684,7 @@
     message: "消费组 {of} 的消费延迟为 {value} 秒"
     remedy: 请检查最早一条消息的消费者。如果该消息阻塞了队列，请跳过它。
   page: groups/details?name={group}
-  manual: console-messages.md#skip-a-blocking-message
+  manual: tasks/console-messages.md#skip-a-blocking-message
 
 - name: DEAD_LETTERS
   severity: warning
@@ -699,7 +699,7 @@
     message: "消费组 {of} 有 {value} 条待处理的死信"
     remedy: 请修复消费者后重新投递，或将其丢弃。
   page: groups/details?name={group}
-  manual: console-messages.md#redeliver-dead-letters
+  manual: tasks/console-messages.md#redeliver-dead-letters
 
 - name: CONSUMERS_MORE
   severity: warning
@@ -714,7 +714,7 @@
     message: "另有 {value} 条消费告警未列出"
     remedy: 请查看消费组列表。
   page: groups
-  manual: console-messages.md#consumer-alarms
+  manual: tasks/console-messages.md#consumer-alarms
 
 - name: BACKLOG
   severity: warning
@@ -729,7 +729,7 @@
     message: 消费组 {of} 堆积 {value} 条消息
     remedy: 请检查或增加该组的消费者。
   page: groups/details?name={group}
-  manual: troubleshooting.md#symptoms
+  manual: tasks/troubleshooting.md#symptoms
   ownKind: true
 
 - name: TOPIC_BACKLOG
@@ -745,7 +745,7 @@
     message: 消费组 {of} 有 {value} 条消息待消费
     remedy: 请检查或增加该组的消费者。
   page: groups/details?name={group}
-  manual: quotas.md#alarm-thresholds
+  manual: tasks/quotas.md#alarm-thresholds
   ownKind: true
 
 - name: TOPIC_DELAY
@@ -761,7 +761,7 @@
     message: 消费组 {of} 的消费延迟为 {value} 秒
     remedy: 请检查或增加该组的消费者。
   page: groups/details?name={group}
-  manual: quotas.md#alarm-thresholds
+  manual: tasks/quotas.md#alarm-thresholds
   ownKind: true
 
 - name: UNREAD_HIDDEN
@@ -775,7 +775,7 @@
     title: 未消费的消息不可见
     remedy: 请恢复该主题的读队列数或读权限。
   page: topics
-  manual: topics.md#hidden-messages
+  manual: tasks/topics.md#hidden-messages
 
 - name: SET_ASIDE
   severity: warning
@@ -788,7 +788,7 @@
     title: 消息已被搁置
     remedy: 请在节点日志中查看该消息及原因。
   page: log?node={node}
-  manual: limits.md#items-that-cannot-be-processed
+  manual: reference/limits.md#items-that-cannot-be-processed
 
 # JMS
 - name: JMS_BACKLOG
@@ -804,7 +804,7 @@
     message: JMS {of} 堆积 {value} 条消息
     remedy: 请检查该目的地的消费者。
   button: jms-open
-  manual: monitoring.md#jms-alarms
+  manual: tasks/monitoring.md#jms-alarms
   ownKind: true
 
 - name: JMS_AGE
@@ -820,7 +820,7 @@
     message: JMS {of} 最早的消息已等待 {value} 秒
     remedy: 请检查该目的地的消费者。
   button: jms-open
-  manual: monitoring.md#jms-alarms
+  manual: tasks/monitoring.md#jms-alarms
   ownKind: true
 
 - name: JMS_DEAD_LETTERS
@@ -836,7 +836,7 @@
     message: JMS {of} 中有 {value} 条死信
     remedy: 请重新投递或删除。
   button: jms-open
-  manual: monitoring.md#jms-alarms
+  manual: tasks/monitoring.md#jms-alarms
   ownKind: true
 
 - name: JMS_MORE
@@ -852,7 +852,7 @@
     message: 另有 {value} 条 JMS 告警未列出
     remedy: 请查看目的地列表。
   page: jms
-  manual: monitoring.md#jms-alarms
+  manual: tasks/monitoring.md#jms-alarms
   ownKind: true
 
 - name: JMS_MESSAGE_DAMAGED
@@ -866,7 +866,7 @@
     title: JMS 消息损坏
     remedy: 请检查磁盘，并将该组切换到其他副本。
   page: broker-groups/details?name={group}
-  manual: scrub.md
+  manual: reference/scrub.md
 
 - name: JMS_BRIDGE_BROKEN
   severity: warning
@@ -879,7 +879,7 @@
     title: 关联主题无法到达 JMS
     remedy: 请将该主题迁移到 JMS 所在的 Broker 组。
   page: topics
-  manual: jms-broker.md#rocketmq-interoperation
+  manual: tasks/jms-broker.md#rocketmq-interoperation
 
 - name: JMS_EXPIRY_QUEUE_FULL
   severity: warning
@@ -892,7 +892,7 @@
     title: JMS 过期队列已满
     remedy: 请消费或清空过期队列。
   page: jms
-  manual: jms-policies.md#dead-letters-and-expired-messages
+  manual: tasks/jms-policies.md#dead-letters-and-expired-messages
 
 - name: JMS_MESSAGES_DROPPED
   severity: warning
@@ -905,7 +905,7 @@
     title: JMS 订阅者的消息被丢弃
     remedy: 请检查订阅者，或提高其配额。
   page: jms
-  manual: jms-policies.md#slow-subscribers
+  manual: tasks/jms-policies.md#slow-subscribers
 
 - name: JMS_SLOW_SUBSCRIBER
   severity: warning
@@ -918,7 +918,7 @@
     title: JMS 订阅者过慢
     remedy: 请检查订阅者，或提高其配额。
   page: jms
-  manual: jms-policies.md#slow-subscribers
+  manual: tasks/jms-policies.md#slow-subscribers
 
 - name: JMS_SUBSCRIPTION_EXPIRED
   severity: warning
@@ -931,7 +931,7 @@
     title: JMS 订阅已过期
     remedy: 若仍需要该订阅，请启动其应用。
   page: jms
-  manual: jms-policies.md#offline-subscriptions
+  manual: tasks/jms-policies.md#offline-subscriptions
 
 # Sites
 - name: DR_SPLIT_BRAIN
@@ -946,7 +946,7 @@
     remedy: 请重新同步其中一个站点，其数据会移入隔离区。
   page: sites
   command: waystation dr reseed --site SITE --group {group}
-  manual: disaster-recovery.md#fail-back
+  manual: tasks/disaster-recovery.md#fail-back
 
 - name: DR_NO_PRIMARY
   severity: critical
@@ -960,7 +960,7 @@
     remedy: 若主站点已丢失，请执行故障切换。
   page: sites
   command: waystation dr failover --to SITE
-  manual: disaster-recovery.md#fail-over
+  manual: tasks/disaster-recovery.md#fail-over
 
 - name: DR_WRITES_REFUSED
   severity: critical
@@ -974,7 +974,7 @@
     remedy: 请恢复镜像站点，或在没有镜像的情况下继续。
   page: sites
   command: waystation dr set mirrorLoss.{group}=continue
-  manual: disaster-recovery.md#synchronous-mode
+  manual: tasks/disaster-recovery.md#synchronous-mode
 
 - name: DR_READ_ONLY_COPY
   severity: error
@@ -988,7 +988,7 @@
     remedy: 请重新配对站点，或将副本设为可写。
   page: sites
   command: waystation dr promote
-  manual: sites.md#unpair
+  manual: tasks/sites.md#unpair
 
 - name: DR_CONFIGURATION
   severity: error
@@ -1002,7 +1002,7 @@
     remedy: 请在该节点上排除原因。
   page: sites
   command: waystation dr status
-  manual: configuration.md#site-configuration
+  manual: reference/configuration.md#site-configuration
 
 - name: DR_LINK
   severity: warning
@@ -1016,7 +1016,7 @@
     remedy: 请检查另一站点和网络。
   page: sites
   command: waystation dr status
-  manual: disaster-recovery.md#monitor
+  manual: tasks/disaster-recovery.md#monitor
 
 - name: DR_LAG
   severity: warning
@@ -1030,7 +1030,7 @@
     remedy: 请检查镜像站点的磁盘和链路带宽。
   page: sites
   command: waystation dr status
-  manual: disaster-recovery.md#monitor
+  manual: tasks/disaster-recovery.md#monitor
 
 - name: DR_NOT_SYNC
   severity: warning
@@ -1044,7 +1044,7 @@
     remedy: 请恢复镜像站点并等待其追上。
   page: sites
   command: waystation dr status
-  manual: disaster-recovery.md#synchronous-mode
+  manual: tasks/disaster-recovery.md#synchronous-mode
 
 - name: DR_FAILOVER
   severity: warning
@@ -1058,7 +1058,7 @@
     remedy: 请恢复另一站点并检查其隔离区。
   page: sites
   command: waystation dr status
-  manual: disaster-recovery.md#fail-back
+  manual: tasks/disaster-recovery.md#fail-back
 
 - name: DR_SETTINGS
   severity: warning
@@ -1072,7 +1072,7 @@
     remedy: 请检查链路和另一站点。
   page: sites
   command: waystation dr status
-  manual: sites.md#differences
+  manual: tasks/sites.md#differences
 
 - name: DR_KEY_EXPIRY
   severity: warning
@@ -1086,7 +1086,7 @@
     remedy: 请轮换密钥。
   page: sites
   command: waystation dr rotate-key
-  manual: sites.md#rotate-the-key
+  manual: tasks/sites.md#rotate-the-key
 
 # Backups
 - name: BACKUP_FAILED
@@ -1102,7 +1102,7 @@
     message: Broker 组 {of} 的最近一次备份失败
     remedy: 请在备份历史中查看原因。
   page: backups
-  manual: backup.md
+  manual: tasks/backup.md
   ownKind: true
 
 - name: BACKUP_OLD
@@ -1118,13 +1118,13 @@
     message: Broker 组 {of} 没有近期的备份
     remedy: 请执行备份并检查备份计划。
   page: backups
-  manual: backup.md
+  manual: tasks/backup.md
   ownKind: true
 
 - name: BACKUP_IN_DATA
   severity: warning
   scope: node
-  condition: "`backup.directory` or the newest [backup](backup.md) of the node is inside its `data/` directory"
+  condition: "`backup.directory` or the newest [backup](../tasks/backup.md) of the node is inside its `data/` directory"
   en:
     title: Backup inside the data directory
     remedy: Keep backups on another disk.
@@ -1132,7 +1132,7 @@
     title: 备份位于数据目录内
     remedy: 请将备份保存到其他磁盘。
   page: backups
-  manual: backup.md#node-backups
+  manual: tasks/backup.md#node-backups
 
 # Security
 - name: CERTIFICATE_URGENT
@@ -1148,7 +1148,7 @@
     message: 节点 {of} 的证书剩余有效期为 {value} 天
     remedy: 请更新证书。
   page: tls
-  manual: tls.md#expiry-alarm
+  manual: tasks/tls.md#expiry-alarm
   ownKind: true
 
 - name: CERTIFICATE_ENDS
@@ -1164,7 +1164,7 @@
     message: 节点 {of} 的证书剩余有效期为 {value} 天
     remedy: 请更新证书。
   page: tls
-  manual: tls.md#expiry-alarm
+  manual: tasks/tls.md#expiry-alarm
   ownKind: true
 
 - name: CLIENT_USERS_MISSING
@@ -1178,7 +1178,7 @@
     title: 客户端用户丢失
     remedy: 请启动控制器，或恢复、重新创建用户。
   page: client-users
-  manual: security.md#access-control
+  manual: tasks/security.md#access-control
 
 - name: CLIENT_CERTIFICATES_MISSING
   severity: critical
@@ -1191,7 +1191,7 @@
     title: 客户端证书规则丢失
     remedy: 请启动控制器，或重新配置客户端证书。
   page: client-certificates
-  manual: client-certificates.md#nodes
+  manual: tasks/client-certificates.md#nodes
 
 - name: CLIENT_CERTIFICATES_NEED_TLS
   severity: error
@@ -1204,7 +1204,7 @@
     title: 客户端证书需要 TLS
     remedy: 请启用 TLS，或关闭客户端证书。
   page: tls
-  manual: client-certificates.md#nodes
+  manual: tasks/client-certificates.md#nodes
 
 - name: CLIENT_CA_ISSUER_MISSING
   severity: warning
@@ -1217,7 +1217,7 @@
     title: 缺少客户端 CA 的签发者
     remedy: 请添加它与受信任根 CA 之间的 CA。如果它属于其他证书体系，请确认此告警。
   page: client-certificates
-  manual: client-certificates.md#revocation
+  manual: tasks/client-certificates.md#revocation
 
 - name: CLIENT_CA_EXPIRES
   severity: error
@@ -1230,7 +1230,7 @@
     title: 客户端 CA 即将到期
     remedy: 请先添加新的 CA，再将其移除。
   page: client-certificates
-  manual: client-certificates.md
+  manual: tasks/client-certificates.md
 
 - name: CLIENT_CRL_OUTDATED
   severity: error
@@ -1243,7 +1243,7 @@
     title: 吊销列表已过期
     remedy: 请上传最新的列表。
   page: client-certificates
-  manual: client-certificates.md#revocation
+  manual: tasks/client-certificates.md#revocation
 
 - name: SECRETS_LOCKED
   severity: critical
@@ -1257,7 +1257,7 @@
     remedy: 请启动持有密钥的节点，或输入恢复口令。
   page: secrets
   command: waystation secrets unlock
-  manual: secrets.md#a-lost-key
+  manual: tasks/secrets.md#a-lost-key
 
 - name: TLS_CA_LOCKED
   severity: error
@@ -1271,7 +1271,7 @@
     remedy: 请启动持有密钥的节点，或输入恢复口令。
   page: secrets
   command: waystation secrets unlock
-  manual: secrets.md#a-lost-key
+  manual: tasks/secrets.md#a-lost-key
 
 - name: SECRETS_KEY_FILE
   severity: error
@@ -1284,7 +1284,7 @@
     title: 密钥文件不可用
     remedy: 请检查文件权限和磁盘。
   page: secrets
-  manual: secrets.md
+  manual: tasks/secrets.md
 
 - name: SECRET_ROTATION_UNFINISHED
   severity: warning
@@ -1298,7 +1298,7 @@
     remedy: 请启动缺失的节点，或重新轮换集群密钥并排除它们。
   page: secrets
   command: waystation secrets rotate-cluster-secret
-  manual: rotation.md#interruptions
+  manual: tasks/rotation.md#interruptions
 
 - name: SECRETS_DISCARDED
   severity: warning
@@ -1311,7 +1311,7 @@
     title: 机密已被丢弃
     remedy: 请重新配置受影响的功能。
   page: secrets
-  manual: secrets.md#a-lost-key
+  manual: tasks/secrets.md#a-lost-key
 
 - name: SECURITY_CHANGE_HELD
   severity: error
@@ -1325,7 +1325,7 @@
     remedy: 若确需此更改，请确认该节点的配置。
   page: nodes
   command: waystation node confirm-settings NODE
-  manual: recovery.md#weaker-security-settings
+  manual: tasks/recovery.md#weaker-security-settings
 
 - name: METRICS_EXPOSED
   severity: warning
@@ -1338,7 +1338,7 @@
     title: 指标无需令牌即可读取
     remedy: 请将该代理加入可信代理。
   page: settings
-  manual: reverse-proxy.md#metrics
+  manual: tasks/reverse-proxy.md#metrics
 
 # Monitoring and plugins
 - name: AUDIT_FORWARDING
@@ -1352,7 +1352,7 @@
     title: 审计转发失败
     remedy: 请检查 syslog 接收端。
   page: syslog
-  manual: monitoring.md#audit-to-syslog
+  manual: tasks/monitoring.md#audit-to-syslog
 
 - name: AUDIT_RECORDS_LOST
   severity: error
@@ -1365,7 +1365,7 @@
     title: 审计记录未转发即被删除
     remedy: 请检查 syslog 接收端。
   page: syslog
-  manual: monitoring.md#audit-to-syslog
+  manual: tasks/monitoring.md#audit-to-syslog
 
 - name: NOTIFICATION_FAILED
   severity: error
@@ -1378,7 +1378,7 @@
     title: 通知发送失败
     remedy: 请发送测试通知以检查接收端。
   page: settings
-  manual: monitoring.md#notifications
+  manual: tasks/monitoring.md#notifications
 
 - name: NOTIFICATION_SET_ASIDE
   severity: warning
@@ -1391,7 +1391,7 @@
     title: 通知已被搁置
     remedy: 请在节点日志中查看该事件，并检查接收端的过滤规则。
   page: settings
-  manual: monitoring.md#notifications
+  manual: tasks/monitoring.md#notifications
 
 - name: RECIPIENT_REFUSED
   severity: error
@@ -1404,7 +1404,7 @@
     title: 邮件收件人被拒绝
     remedy: 请更正收件人。
   page: settings
-  manual: monitoring.md#notifications
+  manual: tasks/monitoring.md#notifications
 
 - name: ALARMS_INCOMPLETE
   severity: error
@@ -1417,7 +1417,7 @@
     title: 告警列表不完整
     remedy: 请先处理已列出的告警，并查看节点日志。
   page: log?node={node}
-  manual: troubleshooting.md#logs
+  manual: tasks/troubleshooting.md#logs
 
 - name: PLUGIN
   severity: warning
@@ -1432,7 +1432,7 @@
     message: 节点 {of} 上的插件 {subject}：{detail}
     remedy: 请按插件的提示处理。
   page: plugins
-  manual: writing-plugins.md#actions-alarms-and-metrics
+  manual: reference/writing-plugins.md#actions-alarms-and-metrics
   ownKind: true
 
 - name: PLUGIN_NOT_INSTALLED
@@ -1446,7 +1446,7 @@
     title: 插件未安装
     remedy: 请排除原因，或重新安装插件。
   page: plugins
-  manual: plugins.md#installing-on-all-nodes
+  manual: tasks/plugins.md#installing-on-all-nodes
 
 - name: PROTOCOL_PORT
   severity: error
@@ -1459,4 +1459,4 @@
     title: 协议端口无法打开
     remedy: 请释放该端口，或改用其他端口。
   page: plugins
-  manual: plugins.md#protocol-plugins
+  manual: tasks/plugins.md#protocol-plugins

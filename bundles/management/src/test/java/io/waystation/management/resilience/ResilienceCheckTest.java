@@ -110,7 +110,7 @@ class ResilienceCheckTest {
         new ReplicaAlarm("REPLICA_DAMAGED", "n2", 0, "Repaired.").addTo(runtime);
         String remedy =
                 " Check the disk. A healthy replica rebuilds this one; without one, restore a"
-                        + " backup. See docs/scrub.md#repair.";
+                        + " backup. See docs/reference/scrub.md#repair.";
 
         assertEquals(
                 Set.of(
@@ -158,7 +158,7 @@ class ResilienceCheckTest {
         Pattern alarm = Pattern.compile("`([A-Z_]+)`");
         Pattern command = Pattern.compile("waystation [a-z-]+ [a-z-]+");
         int checked = 0;
-        for (String line : Files.readAllLines(Path.of("../../docs/recovery.md"))) {
+        for (String line : Files.readAllLines(Path.of("../../docs/tasks/recovery.md"))) {
             if (line.startsWith("## ")) {
                 break;
             }

@@ -10,8 +10,8 @@ import javax.resource.spi.ActivationSpec;
 import javax.resource.spi.InvalidPropertyException;
 
 /**
- * The activation properties of a message-driven bean; see {@code docs/jms-servers.md}. All are
- * strings, so that {@link #validate} can report a bad value with the name of its property. The
+ * The activation properties of a message-driven bean; see {@code docs/tasks/jms-servers.md}. All
+ * are strings, so that {@link #validate} can report a bad value with the name of its property. The
  * server sets them before it uses the bean from several threads.
  */
 public final class WaystationActivationSpec extends ConnectionSettings implements ActivationSpec {

@@ -15,9 +15,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Reads the table in {@code docs/recovery.md} that maps symptoms to recovery commands. Tests take
- * their recovery commands from this table, so that they run exactly what the documentation tells
- * operators to run. Thread-safe.
+ * Reads the table in {@code docs/tasks/recovery.md} that maps symptoms to recovery commands. Tests
+ * take their recovery commands from this table, so that they run exactly what the documentation
+ * tells operators to run. Thread-safe.
  */
 public final class Runbook {
     private static final Pattern ROW = Pattern.compile("\\| (.+?) \\| `waystation (.+?)` \\|.*");
@@ -25,10 +25,11 @@ public final class Runbook {
 
     private Runbook() {}
 
-    /** Returns the recovery commands listed in {@code docs/recovery.md}, keyed by symptom. */
+    /** Returns the recovery commands listed in {@code docs/tasks/recovery.md}, keyed by symptom. */
     public static Map<String, String> rows() {
         Map<String, String> rows = new LinkedHashMap<>();
-        try (Stream<String> lines = Files.lines(Locations.root().resolve("docs/recovery.md"))) {
+        try (Stream<String> lines =
+                Files.lines(Locations.root().resolve("docs/tasks/recovery.md"))) {
             lines.takeWhile(line -> !line.startsWith("## "))
                     .map(ROW::matcher)
                     .filter(Matcher::matches)

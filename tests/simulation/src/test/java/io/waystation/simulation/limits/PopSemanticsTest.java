@@ -215,8 +215,8 @@ final class PopSemanticsTest {
     }
 
     /**
-     * Runs the work and prints its duration for docs/benchmarks.md. The time limit only catches
-     * gross regressions.
+     * Runs the work and prints its duration for docs/reference/benchmarks.md. The time limit only
+     * catches gross regressions.
      */
     private static void reportDuration(String subject, Duration limit, Executable work) {
         long startNs = System.nanoTime();

@@ -16,7 +16,7 @@ final class AlarmsPage {
                 """
                 # Alarms
 
-                [Monitoring](monitoring.md#alarms) explains the severities, and how alarms are shown, acknowledged, silenced and notified.
+                [Monitoring](../tasks/monitoring.md#alarms) explains the severities, and how alarms are shown, acknowledged, silenced and notified.
                 The conditions below have the default thresholds; change those under **Settings**. Each title links to the details.
 
                 An alarm that is not listed here comes from a plugin or a later release. It appears under its name, as an error.
@@ -41,7 +41,7 @@ final class AlarmsPage {
         String command = Markdown.code(type.command().replace("{group}", "GROUP"));
         return List.of(
                 Markdown.code(type.name()),
-                "[%s](%s)".formatted(type.en().title(), type.manual()),
+                "[%s](../%s)".formatted(type.en().title(), type.manual()),
                 type.scope().name().toLowerCase(Locale.ROOT),
                 type.condition(),
                 (type.en().remedy() + " " + command).strip());

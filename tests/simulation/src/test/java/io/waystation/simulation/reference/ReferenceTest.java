@@ -33,7 +33,7 @@ final class ReferenceTest {
 
     @Test
     void alarmReferenceIsCurrent() throws IOException {
-        check("docs/alarms.md", AlarmsPage.text());
+        check("docs/reference/alarms.md", AlarmsPage.text());
     }
 
     @Test

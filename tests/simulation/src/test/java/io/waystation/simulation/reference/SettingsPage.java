@@ -20,13 +20,13 @@ final class SettingsPage {
 # Settings reference
 
 A number is in the unit that its key names (`Ms`, `hours`, `bytes`). You can also write a unit, such as `30s`, `7d` or
-`10GB`; sizes are powers of 1024. See [Configuration](../configuration.md) for procedures.
+`10GB`; sizes are powers of 1024. See [Configuration](configuration.md) for procedures.
 
 ## Node settings
 
-Set these in the [console](../settings.md), with `waystation settings set` or in `etc/waystation.properties`, and restart the node.
+Set these in the [console](../tasks/settings.md), with `waystation settings set` or in `etc/waystation.properties`, and restart the node.
 Or pass `-D key=value` to `waystation run`. An unknown key
-or an invalid value prevents the start. Keys of the form `plugin.NAME.KEY` belong to [plugins](../plugins.md).
+or an invalid value prevents the start. Keys of the form `plugin.NAME.KEY` belong to [plugins](../tasks/plugins.md).
 """);
         for (SettingsCatalog.Section section : SettingsCatalog.SECTIONS) {
             if (!section.of(Scope.NODE).isEmpty()) {

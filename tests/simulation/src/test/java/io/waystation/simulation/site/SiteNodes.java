@@ -71,8 +71,12 @@ public final class SiteNodes implements AutoCloseable {
 
     /** Starts the first node of a cluster, or a later node that joins it. */
     public void startInCluster(String name, String groups) throws Exception {
+        startInCluster(name, groups, Map.of());
+    }
+
+    void startInCluster(String name, String groups, Map<String, String> own) throws Exception {
         String first = name.charAt(0) + "1";
-        Map<String, String> settings = new HashMap<>();
+        Map<String, String> settings = new HashMap<>(own);
         settings.put("nameserver.list", routesOf(name).endpoint());
         settings.put("cluster.secret", "secret-of-site-" + name.charAt(0));
         settings.put("broker.strategy", "sync");

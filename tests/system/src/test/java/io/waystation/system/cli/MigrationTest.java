@@ -23,7 +23,9 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
 
-/** Imports a RocketMQ installation into a real node, as {@code docs/migrating.md} describes. */
+/**
+ * Imports a RocketMQ installation into a real node, as {@code docs/tasks/migrating.md} describes.
+ */
 @Tag("full")
 @Tag("node")
 @DisabledIfSystemProperty(named = "server", matches = "rocketmq")

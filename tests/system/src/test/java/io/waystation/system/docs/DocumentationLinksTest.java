@@ -48,7 +48,7 @@ final class DocumentationLinksTest {
         Path readme = ROOT.resolve("README.md");
         assertFalse(new Outline(readme).links.isEmpty());
         assertFalse(resolves(readme, URI.create("docs/missing.md")));
-        assertFalse(resolves(readme, URI.create("docs/install.md#missing")));
+        assertFalse(resolves(readme, URI.create("docs/start/install.md#missing")));
     }
 
     private static boolean resolves(Path page, URI link) throws IOException {

@@ -17,8 +17,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Checks that every command in the table of {@code docs/recovery.md} is executed by a test on real
- * nodes.
+ * Checks that every command in the table of {@code docs/tasks/recovery.md} is executed by a test on
+ * real nodes.
  */
 final class RunbookTest {
     private static final Pattern USE = Pattern.compile("Runbook\\.command\\(\\s*\"([^\"]+)\"");
@@ -44,7 +44,8 @@ final class RunbookTest {
      */
     @Test
     void theDetailsNameNoFurtherCommand() throws IOException {
-        try (Stream<String> lines = Files.lines(Locations.root().resolve("docs/recovery.md"))) {
+        try (Stream<String> lines =
+                Files.lines(Locations.root().resolve("docs/tasks/recovery.md"))) {
             assertEquals(
                     List.of(),
                     lines.takeWhile(line -> !line.startsWith("## "))

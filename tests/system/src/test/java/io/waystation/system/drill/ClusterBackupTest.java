@@ -28,7 +28,7 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Tests the procedures of {@code docs/backup.md} on three real nodes. */
+/** Tests the procedures of {@code docs/tasks/backup.md} on three real nodes. */
 @DisabledIfSystemProperty(named = "server", matches = "rocketmq")
 @Tag("full")
 @Tag("backup")

@@ -52,7 +52,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Tests the procedures of {@code docs/disaster-recovery.md} on real nodes with an unmodified
+ * Tests the procedures of {@code docs/tasks/disaster-recovery.md} on real nodes with an unmodified
  * RocketMQ client.
  */
 @DisabledIfSystemProperty(
@@ -208,7 +208,8 @@ final class DisasterRecoveryTest {
     @Tag("full")
     @Tag("sites")
     void theRunbookWorksAsPrinted() throws Exception {
-        String manual = Files.readString(Locations.root().resolve("docs/disaster-recovery.md"));
+        String manual =
+                Files.readString(Locations.root().resolve("docs/tasks/disaster-recovery.md"));
         List<String> commands =
                 manual.split("## Try it\n```sh\n", 2)[1].split("```", 2)[0].lines().toList();
         try (LocalSites sites = new LocalSites()) {

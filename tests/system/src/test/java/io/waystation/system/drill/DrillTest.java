@@ -171,7 +171,7 @@ final class DrillTest {
         assertEquals(rounds, report.get("stops").size());
         for (JsonNode stop : report.get("stops")) {
             // Assert only that the cluster recovered, not how fast, because that depends on the
-            // machine. See docs/benchmarks.md for timings.
+            // machine. See docs/reference/benchmarks.md for timings.
             assertTrue(stop.get("ms").asLong() >= 0, report::toPrettyString);
         }
     }

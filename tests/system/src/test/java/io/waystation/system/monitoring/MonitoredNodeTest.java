@@ -87,8 +87,8 @@ class MonitoredNodeTest {
                                                 && !line.startsWith("waystation_storage_")),
                 "only the storage metrics, whose number is limited, name topics");
         String manual =
-                Files.readString(Locations.root().resolve("docs/monitoring.md"))
-                        + Files.readString(Locations.root().resolve("docs/storage.md"));
+                Files.readString(Locations.root().resolve("docs/tasks/monitoring.md"))
+                        + Files.readString(Locations.root().resolve("docs/tasks/storage.md"));
         Pattern.compile("# TYPE (waystation_\\w+)")
                 .matcher(metrics)
                 .results()

@@ -10,8 +10,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Reads the fenced code blocks of {@code docs/install.md}. A block's name is the word after the
- * language on its opening fence.
+ * Reads the fenced code blocks of {@code docs/start/install.md}. A block's name is the word after
+ * the language on its opening fence.
  */
 final class InstallGuide {
     private static final Pattern BLOCK = Pattern.compile("(?ms)^```\\w* ?(\\S*)\n(.*?)^```$");
@@ -19,7 +19,7 @@ final class InstallGuide {
     private InstallGuide() {}
 
     static Map<String, String> blocks() throws IOException {
-        return BLOCK.matcher(Files.readString(Locations.root().resolve("docs/install.md")))
+        return BLOCK.matcher(Files.readString(Locations.root().resolve("docs/start/install.md")))
                 .results()
                 .collect(Collectors.toMap(block -> block.group(1), block -> block.group(2)));
     }

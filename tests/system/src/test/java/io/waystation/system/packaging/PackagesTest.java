@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Installs the packages as docs/install.md describes, each test in a new container. {@code
+ * Installs the packages as docs/start/install.md describes, each test in a new container. {@code
  * -Dpackages.reuse=true} keeps the packages of the previous run.
  */
 @Tag("full")

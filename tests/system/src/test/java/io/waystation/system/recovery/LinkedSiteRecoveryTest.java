@@ -27,7 +27,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * Tests the recovery procedures of {@code docs/disaster-recovery.md} on real nodes with a witness.
+ * Tests the recovery procedures of {@code docs/tasks/disaster-recovery.md} on real nodes with a
+ * witness.
  */
 @Tag("full")
 @Tag("sites")

@@ -18,8 +18,8 @@ final class RocketTlsClient {
     private RocketTlsClient() {}
 
     /**
-     * Runs the client process with the TLS system properties documented in {@code docs/tls.md}, and
-     * returns its output.
+     * Runs the client process with the TLS system properties documented in {@code
+     * docs/tasks/tls.md}, and returns its output.
      */
     static String run(
             ClientVersion version, String nameServer, Path authorities, String... properties)

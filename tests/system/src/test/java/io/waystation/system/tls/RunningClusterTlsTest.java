@@ -30,8 +30,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Enables TLS and replaces the CA as {@code docs/tls.md} describes, on three running nodes while a
- * producer sends.
+ * Enables TLS and replaces the CA as {@code docs/tasks/tls.md} describes, on three running nodes
+ * while a producer sends.
  */
 @Tag("full")
 @Tag("cluster")

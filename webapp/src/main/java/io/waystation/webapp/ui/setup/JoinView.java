@@ -178,7 +178,7 @@ public final class JoinView extends VerticalLayout implements BeforeEnterObserve
         removeAll();
         add(new H1(getPageTitle()));
         add(content);
-        add(new HelpLink("first-cluster.md#3-join-two-nodes"), problem);
+        add(new HelpLink("start/first-cluster.md#3-join-two-nodes"), problem);
     }
 
     private HorizontalLayout buttons(String id, Runnable forward, Runnable back) {

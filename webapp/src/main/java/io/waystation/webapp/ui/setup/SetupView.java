@@ -78,7 +78,7 @@ public final class SetupView extends VerticalLayout
                 password,
                 confirmation,
                 submit,
-                new HelpLink("first-cluster.md"),
+                new HelpLink("start/first-cluster.md"),
                 problem);
     }
 

@@ -28,7 +28,8 @@ import java.util.zip.DataFormatException;
 import java.util.zip.Inflater;
 
 /**
- * Converts between JMS envelopes and RocketMQ messages, as {@code docs/jms-broker.md} describes.
+ * Converts between JMS envelopes and RocketMQ messages, as {@code docs/tasks/jms-broker.md}
+ * describes.
  */
 final class MessageMapping {
     /** The maximum size of a message body that RocketMQ clients send or receive. */

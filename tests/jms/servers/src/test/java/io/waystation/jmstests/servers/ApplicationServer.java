@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  * manual, and the test's database. Not thread-safe.
  */
 abstract class ApplicationServer implements AutoCloseable {
-    private static final Path MANUAL = Path.of("../../../docs/jms-servers.md");
+    private static final Path MANUAL = Path.of("../../../docs/tasks/jms-servers.md");
     private static final Path BEANS = Path.of("src/test/java/io/waystation/jmstests/servers/shop");
 
     final Path directory;

@@ -1,0 +1,63 @@
+package io.waystation.webapp;
+
+import org.jsoup.nodes.Document;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The manual in this bundle. Its files have their paths in the project. Thread-safe. */
+final class Manual {
+    private static final String ROOT = "/META-INF/manual";
+
+    private Manual() {}
+
+    static boolean contains(String path) {
+        return ManualPage.FILES.matcher(path).matches()
+                && Manual.class.getResource(ROOT + path) != null;
+    }
+
+    /** Reads a file that the manual {@linkplain #contains contains}. */
+    static byte[] read(String path) {
+        try (InputStream in = Manual.class.getResourceAsStream(ROOT + path)) {
+            return Objects.requireNonNull(in, path).readAllBytes();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    static Document page(String path) {
+        return ManualPage.render(path, new String(read(path), StandardCharsets.UTF_8));
+    }
+
+    /** Returns the pages that the tables of contents list, in their order. */
+    static List<String> contents() {
+        return Stream.of("/docs/README.md", "/docs/zh/README.md")
+                .filter(Manual::contains)
+                .flatMap(Manual::linksOf)
+                .filter(path -> contains(path) && !path.endsWith("/README.md"))
+                .distinct()
+                .toList();
+    }
+
+    private static Stream<String> linksOf(String path) {
+        return page(path).select("main a").eachAttr("href").stream()
+                .map(link -> Path.of(path).resolveSibling(link.split("#", 2)[0]))
+                .map(target -> target.normalize().toString());
+    }
+
+    /** Finds a page whose path lacks its part of the manual, and returns its relative URL. */
+    static Optional<String> relocate(String path) {
+        int name = path.lastIndexOf('/') + 1;
+        return Stream.of("start/", "concepts/", "tasks/", "reference/")
+                .map(part -> part + path.substring(name))
+                .filter(url -> contains(path.substring(0, name) + url))
+                .findFirst();
+    }
+}

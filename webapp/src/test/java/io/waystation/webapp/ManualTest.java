@@ -1,0 +1,68 @@
+package io.waystation.webapp;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.jsoup.Jsoup;
+import org.jsoup.nodes.Document;
+import org.junit.jupiter.api.Test;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+final class ManualTest {
+    @Test
+    void theContentsListEveryPage() throws IOException {
+        List<String> listed = Manual.contents();
+        try (Stream<Path> files = Files.walk(Path.of("../docs"))) {
+            assertEquals(
+                    List.of(),
+                    files.map(file -> file.toString().substring("..".length()))
+                            .filter(path -> path.endsWith(".md") && !listed.contains(path))
+                            .filter(path -> !path.matches(".*/(README.md|decisions/.*)"))
+                            .toList());
+        }
+    }
+
+    @Test
+    void findsAPageWithoutItsPartOfTheManual() {
+        assertEquals(Optional.of("tasks/settings.md"), Manual.relocate("/docs/settings.md"));
+        assertEquals(Optional.of("reference/limits.md"), Manual.relocate("/docs/limits.md"));
+        assertEquals(Optional.of("concepts/overview.md"), Manual.relocate("/docs/zh/overview.md"));
+        for (String path : List.of("", "/", "/docs/missing.md", "/docs/../docs/tls.md")) {
+            assertEquals(Optional.empty(), Manual.relocate(path));
+        }
+    }
+
+    @Test
+    void searchRequiresEveryWordAndPrefersHeadings() {
+        assertEquals("docs/tasks/recovery.md#lost-quorum", search(" QUORUM\u3000lost").getFirst());
+        assertEquals(List.of(), search("quorum zeppelin"));
+        assertEquals(List.of(), search(" "));
+        assertTrue(search("隔离区").getFirst().startsWith("docs/zh/"));
+        assertTrue(ManualSearch.results("dutyperc").select("dd").text().contains("dutyPercent"));
+    }
+
+    @Test
+    void searchSaysWhenItOmitsResults() {
+        assertEquals(50, search("node").size());
+        assertTrue(ManualSearch.results("node").text().contains("The first 50 are shown"));
+    }
+
+    @Test
+    void aQueryStaysText() {
+        String query = "\"><b>%s [(\\";
+        Document page = Jsoup.parse(ManualSearch.results(query).outerHtml());
+        assertEquals(query, page.expectFirst("input").val());
+        assertFalse(page.is(":has(b)"));
+    }
+
+    private static List<String> search(String query) {
+        return ManualSearch.results(query).select("dt a").eachAttr("href");
+    }
+}
