@@ -46,6 +46,8 @@
     <module>plugins/replication-raft</module>
     <module>plugins/dr-link</module>
     <module>plugins/protocol-grpc</module>
+    <module>plugins/migration-rocketmq</module>
+    <module>plugins/migration-jms</module>
     <module>plugins/sample-strategy</module>
     <module>installer</module>
     <module>tests/simulation</module>

@@ -21,6 +21,7 @@
       bundles/20-libraries/   third-party bundles: every direct dependency of this file that is in no other place
       bundles/30-waystation/  ours (groupId io.waystation)
       bundles/50-plugin-watch/ FileInstall
+      optional-plugins/       plugins that are loaded only after an administrator has installed them
       plugins/                our plugins (waystation-replication-*, waystation-dr-link, waystation-protocol-*)
       clients/                the JMS providers (waystation-jms-*), resource adapters (waystation-ra) and OpenMessaging driver, which the node does not load
       sdk/                    the SPI with its javadoc, and the sample plugin's project
@@ -276,6 +277,28 @@
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-annotations</artifactId>
       <version>2.23</version>
+    </dependency>
+    <dependency>
+      <groupId>io.waystation</groupId>
+      <artifactId>waystation-migration-rocketmq</artifactId>
+      <version>${project.version}</version>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.waystation</groupId>
+      <artifactId>waystation-migration-jms</artifactId>
+      <version>${project.version}</version>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
   </dependencies>
 

@@ -15,7 +15,7 @@ from .results import Result
 # In one process, these suites mostly wait for leases, elections and alarms.
 WAITING = {"accidents", "backup", "clients", "cluster", "dr", "grpc", "security", "sites"}
 # With real processes, these suites measure time or run many nodes.
-DEMANDING = {"console-cluster", "drills", "interop", "site-loss"}
+DEMANDING = {"console-cluster", "drills", "interop", "migration", "site-loss"}
 # These download a Debian system and the libraries of earlier releases, so they stay in the machine's network.
 DOWNLOADING = {"packages", "upgrade"}
 # JUnit's timeouts cannot end a test that ignores interrupts.

@@ -254,6 +254,18 @@
       <artifactId>org.apache.felix.fileinstall</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.waystation</groupId>
+      <artifactId>waystation-migration-rocketmq</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.waystation</groupId>
+      <artifactId>waystation-migration-jms</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
   <profiles>
     <profile>

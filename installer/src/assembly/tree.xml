@@ -169,6 +169,7 @@
         <exclude>io.waystation:waystation-replication-*</exclude>
         <exclude>io.waystation:waystation-dr-link</exclude>
         <exclude>io.waystation:waystation-protocol-*</exclude>
+        <exclude>io.waystation:waystation-migration-*</exclude>
         <exclude>io.waystation:waystation-ra:rar:*</exclude>
       </excludes>
     </dependencySet>
@@ -181,6 +182,15 @@
         <include>io.waystation:waystation-replication-*</include>
         <include>io.waystation:waystation-dr-link</include>
         <include>io.waystation:waystation-protocol-*</include>
+      </includes>
+    </dependencySet>
+    <dependencySet>
+      <outputDirectory>optional-plugins</outputDirectory>
+      <fileMode>0644</fileMode>
+      <useProjectArtifact>false</useProjectArtifact>
+      <useTransitiveDependencies>false</useTransitiveDependencies>
+      <includes>
+        <include>io.waystation:waystation-migration-*</include>
       </includes>
     </dependencySet>
     <dependencySet>

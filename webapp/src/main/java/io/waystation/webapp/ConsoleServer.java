@@ -242,6 +242,7 @@ public final class ConsoleServer {
         addFilter(context, new WebSocketUpgradeFilter());
         JakartaWebSocketServletContainerInitializer.configure(context, null);
         context.addEventListener(new JSR356WebsocketInitializer());
+        context.addEventListener(new PluginPages(context.getServletContext()));
         context.addServlet(new ServletHolder(new OidcServlet(management)), OidcServlet.PATHS);
         context.addServlet(new ServletHolder(new ManualServlet()), ManualServlet.PATHS);
         context.addServlet(console(), "/*");

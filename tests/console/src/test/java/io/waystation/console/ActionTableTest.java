@@ -38,8 +38,7 @@ import java.util.stream.Stream;
  */
 final class ActionTableTest {
     private static final Path DOCUMENT = Locations.root().resolve("tests/console/actions.md");
-    private static final Path VIEWS =
-            Locations.root().resolve("webapp/src/main/java/io/waystation/webapp");
+
     private static final Path TEXTS =
             Locations.root().resolve("webapp/src/main/resources/io/waystation/webapp/texts");
 
@@ -176,7 +175,8 @@ final class ActionTableTest {
             }
         }
         Map<String, Set<ViewAction>> views = new TreeMap<>();
-        try (Stream<Path> files = Files.walk(VIEWS).filter(Files::isRegularFile)) {
+        try (Stream<Path> files =
+                sources("webapp").filter(file -> file.toString().contains("/ui/"))) {
             for (Path file : (Iterable<Path>) files::iterator) {
                 String code = Files.readString(file);
                 Matcher title = TITLE.matcher(code);
@@ -189,6 +189,18 @@ final class ActionTableTest {
         return views;
     }
 
+    /** Returns the source files of a module and of the optional plugins. */
+    private static Stream<Path> sources(String module) throws IOException {
+        List<Path> found = new ArrayList<>();
+        for (String each : List.of(module, "plugins/migration-rocketmq", "plugins/migration-jms")) {
+            try (Stream<Path> files =
+                    Files.walk(Locations.root().resolve(each + "/src/main/java"))) {
+                files.filter(Files::isRegularFile).forEach(found::add);
+            }
+        }
+        return found.stream();
+    }
+
     private static Set<ViewAction> offers(String view, String code) {
         return ACTION.matcher(code)
                 .results()
@@ -199,14 +211,13 @@ final class ActionTableTest {
     }
 
     /**
-     * Returns the actions that the management bundle declares, by name. It parses the source files,
-     * because the declaring classes cannot be loaded outside a node.
+     * Returns the actions that management and the optional plugins declare, by name. It parses the
+     * source files, because the declaring classes cannot be loaded outside a node.
      */
     private static Map<String, Action> declaredActions() {
         Map<String, Action> actions = new TreeMap<>();
-        try (Stream<Path> files =
-                Files.walk(Locations.root().resolve("bundles/management/src/main/java"))) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
+        try (Stream<Path> files = sources("bundles/management")) {
+            for (Path file : files.toList()) {
                 Matcher found = DECLARATION.matcher(Files.readString(file));
                 while (found.find()) {
                     Action action = Action.of(found.group(1), Role.valueOf(found.group(2)));

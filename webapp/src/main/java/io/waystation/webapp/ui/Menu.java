@@ -26,6 +26,12 @@ public record Menu(List<Entry> entries, List<Page> unlisted) {
             return pages.stream().filter(page -> page.isTab() && page.isOpenTo(operator)).toList();
         }
 
+        private Entry with(List<PluginTab> tabs) {
+            Stream<Page> added =
+                    tabs.stream().filter(tab -> tab.entry().equals(titleKey)).map(PluginTab::page);
+            return new Entry(titleKey, icon, Stream.concat(pages.stream(), added).toList());
+        }
+
         /** Returns the tab that is selected while one of this entry's pages is open. */
         Page tabOf(Page page) {
             return pages.subList(0, pages.indexOf(page) + 1).stream()
@@ -91,6 +97,11 @@ public record Menu(List<Entry> entries, List<Page> unlisted) {
     public Stream<Page> pages() {
         return Stream.concat(
                 entries.stream().flatMap(entry -> entry.pages.stream()), unlisted.stream());
+    }
+
+    /** Returns a copy of this menu with the tabs of plugins. */
+    public Menu with(List<PluginTab> tabs) {
+        return new Menu(entries.stream().map(entry -> entry.with(tabs)).toList(), unlisted);
     }
 
     Page pageOf(Class<?> view) {

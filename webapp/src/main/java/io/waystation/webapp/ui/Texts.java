@@ -27,6 +27,7 @@ public final class Texts implements I18NProvider {
             List.of(
                     "alarms",
                     "backups",
+                    "bridges",
                     "broker-groups",
                     "common",
                     "configuration",
@@ -35,6 +36,7 @@ public final class Texts implements I18NProvider {
                     "dead-letters",
                     "jms",
                     "messaging",
+                    "migration",
                     "monitoring",
                     "nodes",
                     "oidc",

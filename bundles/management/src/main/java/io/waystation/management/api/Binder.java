@@ -48,8 +48,11 @@ record Binder(boolean isLenient) {
                     "(?i)(is)?.?pre.?view.?(only)?|p[reviw]{4,7}|pr.view|prev.ew|previ.w|previe.|dry.?run");
 
     static boolean isRequired(Parameter parameter) {
+        // Compare names, because a plugin's bundle has its own copy of the annotation.
         return !parameter.isAnnotationPresent(Default.class)
-                && !parameter.getAnnotatedType().isAnnotationPresent(Nullable.class);
+                && Stream.of(parameter.getAnnotatedType().getAnnotations())
+                        .map(each -> each.annotationType().getName())
+                        .noneMatch(Nullable.class.getName()::equals);
     }
 
     /**

@@ -62,10 +62,12 @@ final class Forwarder {
     record Response(int status, Map<String, String> headers, String body) {}
 
     private final Management management;
+    private final Router router;
     private final NodeCalls calls;
 
-    Forwarder(Management management, NodeCalls calls) {
+    Forwarder(Management management, Router router, NodeCalls calls) {
         this.management = management;
+        this.router = router;
         this.calls = calls;
         calls.serve(CALL, this::serve);
     }
@@ -99,7 +101,7 @@ final class Forwarder {
     private Response serve(Request request) {
         Operator operator =
                 management.delegate(request.user(), request.grant(), request.head().address());
-        Route route = Routes.find(request.head());
+        Route route = router.find(request.head());
         Buffer buffer = new Buffer();
         try (Reservation memory = InputBudget.ofProcess().admit()) {
             memory.add(ENCODED_COPIES * request.body().length());

@@ -33,6 +33,7 @@ public final class HttpApi {
     private static final int BODY_BYTES_MAX = 4 << 20;
 
     private final Management management;
+    private final Router router;
     private final Forwarder forwarder;
     private final SessionTokens tokens = new SessionTokens();
 
@@ -40,10 +41,11 @@ public final class HttpApi {
     public HttpApi(
             BundleContext container, @Reference Management management, @Reference NodeCalls calls) {
         this.management = management;
-        forwarder = new Forwarder(management, calls);
+        router = new Router(management);
+        forwarder = new Forwarder(management, router, calls);
         calls.serve(
                 Diagnostics.SUPPORT_BUNDLE,
-                new SupportBundles(management, new LauncherServices(container))::collect);
+                new SupportBundles(management, router, new LauncherServices(container))::collect);
     }
 
     /** Returns the management service that this API exposes. */
@@ -81,14 +83,15 @@ public final class HttpApi {
             Runnable onAuthenticated)
             throws IOException {
         try {
-            Route route = Routes.find(request);
+            Routes routes = router.routes();
+            Route route = routes.find(request).orElseThrow(() -> router.noRoute(request));
             if (Routes.isPublic(route)) {
                 servePublic(route, token, request, body, response);
             } else {
                 Operator operator = authenticate(token, request.address());
                 // This also rejects a session that has ended.
-                operator.admit(Routes.action(route), request.method() + " " + request.path());
-                boolean isAllowed = operator.may(Routes.action(route));
+                operator.admit(routes.action(route), request.method() + " " + request.path());
+                boolean isAllowed = operator.may(routes.action(route));
                 onAuthenticated.run();
                 int bytesMax =
                         isAllowed && route.isUpload() ? PluginFile.BYTES_MAX : BODY_BYTES_MAX;
@@ -111,7 +114,7 @@ public final class HttpApi {
             throws IOException {
         try (Reservation memory = InputBudget.ofProcess().admitAnonymous()) {
             route.run(
-                    new PublicApi(management, tokens, token, request.address()),
+                    new PublicApi(management, router.routes(), tokens, token, request.address()),
                     request,
                     memory.readJson(in, InputBudget.SMALL_BODY_BYTES_MAX),
                     response);
@@ -144,7 +147,7 @@ public final class HttpApi {
      * have the same effect on every node.
      */
     private static boolean isRestrictedLink(Route route, Operator operator, byte[] body) {
-        return Routes.action(route).equals(JmsManagement.PUT_JMS_DESTINATION)
+        return route.endpoint().action().equals(JmsManagement.PUT_JMS_DESTINATION.name())
                 && !operator.jms().mayLink()
                 && Json.parseObject(body)
                         .propertyStream()

@@ -21,13 +21,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Generates the OpenAPI 3.1 document from the routes, when it is first requested. */
+/** Generates the OpenAPI 3.1 document from the routes. */
 final class OpenApi {
-    static final JsonNode DOCUMENT = new OpenApi().generate();
-
+    private final Routes routes;
     private final SchemaBuilder schemas;
 
-    private OpenApi() {
+    OpenApi(Routes routes) {
+        this.routes = routes;
         SchemaGeneratorConfigBuilder config =
                 new SchemaGeneratorConfigBuilder(
                                 SchemaVersion.DRAFT_2020_12, OptionPreset.PLAIN_JSON)
@@ -50,7 +50,7 @@ final class OpenApi {
         schemas = new SchemaGenerator(config.build()).buildMultipleSchemaDefinitions();
     }
 
-    private JsonNode generate() {
+    JsonNode generate() {
         ObjectNode root = Json.MAPPER.createObjectNode().put("openapi", "3.1.0");
         root.putObject("info").put("title", "Waystation").put("version", "1");
         root.putArray("servers").addObject().put("url", "/api/v1");
@@ -59,7 +59,7 @@ final class OpenApi {
                 .put("url", "../v1")
                 .put("description", "Relative to this document, for a proxy with a path prefix");
         root.putArray("security").addObject().putArray("token");
-        for (Route route : Routes.all()) {
+        for (Route route : routes.all()) {
             describe(
                     route,
                     root.withObjectProperty("paths")
@@ -113,7 +113,7 @@ final class OpenApi {
                     .addObject()
                     .putArray("token");
         } else {
-            Action action = Routes.action(route);
+            Action action = routes.action(route);
             operation.put(
                     "description",
                     "Required role: "

@@ -12,13 +12,14 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 
 /** The HTTP routes that require no role, such as initial setup and sign-in. */
-record PublicApi(Management management, SessionTokens tokens, String token, String address) {
+record PublicApi(
+        Management management, Routes routes, SessionTokens tokens, String token, String address) {
 
     record SignedIn(String token, @Nullable Role role, List<String> limitedRoles) {}
 
     @Endpoint(route = "GET /openapi.json", action = "", summary = "Returns this document")
     Object openApi() {
-        return OpenApi.DOCUMENT;
+        return routes.document();
     }
 
     @Endpoint(

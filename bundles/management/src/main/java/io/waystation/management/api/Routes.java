@@ -1,74 +1,86 @@
 package io.waystation.management.api;
 
+import com.fasterxml.jackson.databind.JsonNode;
+
 import io.waystation.management.Action;
-import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.connect.ClusterStatus;
 import io.waystation.management.service.Features;
 import io.waystation.management.service.Operator;
 
+import org.jspecify.annotations.Nullable;
+
 import java.lang.reflect.Field;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * The route table, built at the first request from the {@link Endpoint} methods of the features.
- * Thread-safe.
- */
+/** The routes of the built-in features and of some plugins. Thread-safe. */
 final class Routes {
+    private static final List<Class<?>> OWN =
+            List.of(PublicApi.class, OperatorApi.class, AuditApi.class, ClusterStatus.class);
 
-    private static final List<Class<?>> CLASSES =
-            Stream.concat(
-                            Stream.of(
-                                    PublicApi.class,
-                                    OperatorApi.class,
-                                    AuditApi.class,
-                                    ClusterStatus.class),
-                            Features.endpoints().stream())
-                    .toList();
+    private final List<Class<?>> pluginEndpoints;
+    private final Map<String, Action> actions;
+    private final List<Route> all;
+    private @Nullable JsonNode document;
 
-    static final Map<String, Action> ACTIONS =
-            CLASSES.stream()
-                    .flatMap(feature -> Stream.of(feature.getFields()))
-                    .filter(field -> field.getType() == Action.class)
-                    .map(Routes::constant)
-                    .collect(Collectors.toUnmodifiableMap(Action::name, action -> action));
-
-    private static final List<Route> ALL =
-            CLASSES.stream()
-                    .flatMap(Route::declaredBy)
-                    .sorted(Comparator.comparing(Route::pattern))
-                    .toList();
-
-    private Routes() {}
-
-    static List<Route> all() {
-        return ALL;
+    Routes(List<Class<?>> pluginEndpoints) {
+        this.pluginEndpoints = pluginEndpoints;
+        List<Class<?>> classes =
+                Stream.of(OWN, Features.endpoints(), pluginEndpoints)
+                        .flatMap(List::stream)
+                        .toList();
+        actions =
+                classes.stream()
+                        .flatMap(feature -> Stream.of(feature.getFields()))
+                        .filter(field -> field.getType() == Action.class)
+                        .map(Routes::constant)
+                        .collect(Collectors.toUnmodifiableMap(Action::name, action -> action));
+        all =
+                classes.stream()
+                        .flatMap(Route::declaredBy)
+                        .sorted(Comparator.comparing(Route::pattern))
+                        .toList();
     }
 
-    static Route find(ApiRequest request) {
+    List<Class<?>> pluginEndpoints() {
+        return pluginEndpoints;
+    }
+
+    List<Route> all() {
+        return all;
+    }
+
+    Collection<Action> actions() {
+        return actions.values();
+    }
+
+    /** Returns the OpenAPI document, which is generated on first use. */
+    synchronized JsonNode document() {
+        if (document == null) {
+            document = new OpenApi(this).generate();
+        }
+        return document;
+    }
+
+    Optional<Route> find(ApiRequest request) {
         List<String> path = Route.split(request.path());
-        return ALL.stream()
-                .filter(route -> route.matches(request.method(), path))
-                .findFirst()
-                .orElseThrow(
-                        () ->
-                                Reason.NOT_FOUND.because(
-                                        "NO_ROUTE",
-                                        "The API has no such route; see /api/v1/openapi.json"));
+        return all.stream().filter(route -> route.matches(request.method(), path)).findFirst();
     }
 
     static boolean isPublic(Route route) {
         return route.method().getDeclaringClass() == PublicApi.class;
     }
 
-    static Action action(Route route) {
+    Action action(Route route) {
         String name = route.endpoint().action();
         return Objects.requireNonNull(
-                ACTIONS.get(name), () -> "No feature declares the action " + name);
+                actions.get(name), () -> "No feature declares the action " + name);
     }
 
     /**
@@ -81,6 +93,7 @@ final class Routes {
 
     private static Action constant(Field field) {
         try {
+            field.setAccessible(true);
             return (Action) field.get(null);
         } catch (IllegalAccessException e) {
             throw new IllegalStateException(e);

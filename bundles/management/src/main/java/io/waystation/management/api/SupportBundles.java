@@ -22,13 +22,15 @@ import java.util.function.UnaryOperator;
  */
 final class SupportBundles {
     private final Management management;
+    private final Router router;
     private final LauncherServices launcher;
 
     /** A bundle is built in memory, so only one is built at a time. */
     private final Semaphore permit = new Semaphore(1);
 
-    SupportBundles(Management management, LauncherServices launcher) {
+    SupportBundles(Management management, Router router, LauncherServices launcher) {
         this.management = management;
+        this.router = router;
         this.launcher = launcher;
     }
 
@@ -53,8 +55,8 @@ final class SupportBundles {
         }
     }
 
-    private static String get(Operator operator, ApiRequest request) {
-        Route route = Routes.find(request);
+    private String get(Operator operator, ApiRequest request) {
+        Route route = router.find(request);
         ByteArrayOutputStream body = new ByteArrayOutputStream();
         try {
             route.run(Routes.target(route, operator), request, new byte[0], (_, _) -> body);

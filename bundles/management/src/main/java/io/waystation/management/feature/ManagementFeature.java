@@ -1,6 +1,7 @@
 package io.waystation.management.feature;
 
 import io.waystation.controller.KeyValues;
+import io.waystation.spi.text.Text;
 
 import java.util.List;
 
@@ -41,5 +42,10 @@ public interface ManagementFeature {
      */
     default boolean hasBackgroundWork(KeyValues documents) {
         return false;
+    }
+
+    /** Returns why the optional plugin with this feature cannot be removed now. Must not block. */
+    default List<Text> removalObstacles(KeyValues documents) {
+        return List.of();
     }
 }

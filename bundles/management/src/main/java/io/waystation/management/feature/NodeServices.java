@@ -1,5 +1,7 @@
 package io.waystation.management.feature;
 
+import io.waystation.management.rpc.NodeCall;
+import io.waystation.management.rpc.NodeCalls;
 import io.waystation.spi.alarm.NodeAlarmSource;
 
 import org.osgi.framework.BundleContext;
@@ -29,6 +31,21 @@ public final class NodeServices implements AutoCloseable {
     private final List<Runnable> startTasks = new CopyOnWriteArrayList<>();
     private final List<Runnable> pollTasks = new CopyOnWriteArrayList<>();
     private final Deque<Runnable> stopTasks = new ConcurrentLinkedDeque<>();
+    private final PluginFeatures plugins = new PluginFeatures(this);
+
+    /** Returns the features that optional plugins have added. */
+    public PluginFeatures plugins() {
+        return plugins;
+    }
+
+    /** Returns a copy with a lifecycle of its own, for a plugin's bundle. */
+    NodeServices copyFor(BundleContext bundle) {
+        NodeServices copy = new NodeServices();
+        copy.services.putAll(services);
+        copy.services.put(BundleContext.class, bundle);
+        copy.userFactories.putAll(userFactories);
+        return copy;
+    }
 
     /** Adds a service under its own class, and returns it. */
     public <T> T add(T service) {
@@ -69,11 +86,21 @@ public final class NodeServices implements AutoCloseable {
         userFactories.put(type, factory);
     }
 
-    /** Reports a source's alarms as this node's, until the management service stops. */
+    /** Reports a source's alarms as this node's, until the feature stops. */
     public void alarms(NodeAlarmSource source) {
-        onStop(
-                get(BundleContext.class).registerService(NodeAlarmSource.class, source, null)
-                        ::unregister);
+        publish(NodeAlarmSource.class, source);
+    }
+
+    /** Registers an OSGi service until the feature stops. */
+    public <T> void publish(Class<T> type, T service) {
+        onStop(get(BundleContext.class).registerService(type, service, null)::unregister);
+    }
+
+    /** Serves a call of other nodes until the feature stops. */
+    public <Q, R> void serve(NodeCall<Q, R> call, Function<Q, R> handler) {
+        NodeCalls calls = get(NodeCalls.class);
+        calls.serve(call, handler);
+        onStop(() -> calls.stopServing(call));
     }
 
     /** Runs a task once all features have added their services. */
@@ -103,7 +130,7 @@ public final class NodeServices implements AutoCloseable {
                 feature.start(this);
             }
             startTasks.forEach(Runnable::run);
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | LinkageError e) {
             close();
             throw e;
         }
@@ -112,6 +139,7 @@ public final class NodeServices implements AutoCloseable {
     /** Runs the periodic tasks once. A failure of one does not affect the others. */
     public void poll() {
         pollTasks.forEach(task -> run(task, "A periodic management task failed"));
+        plugins.scopes().forEach(NodeServices::poll);
     }
 
     @Override
@@ -124,7 +152,7 @@ public final class NodeServices implements AutoCloseable {
     private static void run(Runnable task, String failure) {
         try {
             task.run();
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | LinkageError e) {
             LOG.error(failure, e);
         }
     }

@@ -1,8 +1,11 @@
 package io.waystation.management.feature;
 
+import io.waystation.management.ManagementException.Reason;
+
 import java.lang.reflect.Constructor;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -15,11 +18,14 @@ import java.util.stream.Stream;
  */
 public final class UserServices {
     private final NodeServices node;
+    private final Object[] session;
     private final Map<Class<?>, Object> instances = new HashMap<>();
+    private final Map<NodeServices, UserServices> ofPlugins = new HashMap<>();
 
     /** Starts with the objects that identify the user, such as the {@code Session}. */
     public UserServices(NodeServices node, Object... session) {
         this.node = node;
+        this.session = session;
         Stream.of(session).forEach(each -> instances.put(each.getClass(), each));
     }
 
@@ -38,12 +44,29 @@ public final class UserServices {
         return type.cast(instance);
     }
 
-    /** Like {@link #get}, but refuses the node's services, which check no permissions. */
+    /**
+     * Like {@link #get}, but includes the plugins' classes, and refuses the node's services, which
+     * check no permissions.
+     */
     public <T> T endpoint(Class<T> type) {
         if (node.has(type)) {
             throw new IllegalStateException(type.getName() + " is not an endpoint class");
         }
+        Optional<NodeServices> plugin = node.plugins().scopeOf(type);
+        if (plugin.isPresent()) {
+            return ofPlugin(plugin.get()).get(type);
+        }
+        // A plugin's page can stay open in a browser after the plugin has stopped.
+        if (type.getClassLoader() != UserServices.class.getClassLoader()) {
+            throw Reason.NOT_FOUND.because(
+                    "PLUGIN_GONE", "The plugin was stopped or removed. Reload the page");
+        }
         return get(type);
+    }
+
+    private synchronized UserServices ofPlugin(NodeServices scope) {
+        ofPlugins.keySet().retainAll(node.plugins().scopes());
+        return ofPlugins.computeIfAbsent(scope, _ -> new UserServices(scope, session));
     }
 
     Object construct(Class<?> type) {

@@ -130,6 +130,11 @@ public final class NodeCalls implements ChannelListener, AutoCloseable {
                         message -> handler.apply(message.read(call.request()))));
     }
 
+    /** Removes the handler of a call. */
+    public void stopServing(NodeCall<?, ?> call) {
+        handlers.remove(call.name());
+    }
+
     /**
      * Returns whether the given node can be called. This is true for the local node, and for a
      * connected node whose release supports node calls.

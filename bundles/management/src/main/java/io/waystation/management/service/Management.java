@@ -24,12 +24,14 @@ import io.waystation.management.cluster.RestartCoordinator;
 import io.waystation.management.config.NodeNetworks;
 import io.waystation.management.directory.Directory;
 import io.waystation.management.feature.NodeServices;
+import io.waystation.management.feature.PluginFeatures;
 import io.waystation.management.metadata.NodeMetadata;
 import io.waystation.management.monitoring.Monitoring;
 import io.waystation.management.oidc.OpenIdConnect;
 import io.waystation.management.plugin.ClusterPorts;
 import io.waystation.management.plugin.PluginExtensions;
 import io.waystation.management.plugin.cluster.NodePlugins;
+import io.waystation.management.plugin.cluster.OptionalPlugin;
 import io.waystation.management.probe.NodeProbes;
 import io.waystation.management.proxy.TrustedProxies;
 import io.waystation.management.rpc.NodeCalls;
@@ -135,6 +137,7 @@ public final class Management {
         List.of(networks, ports, plugins, probes, nodeAlarms).forEach(node::add);
         NodeLookup lookup = node.add(new NodeLookup(settings, context));
         node.add(lookup.self());
+        node.add(node.plugins());
         node.start(Features.ALL);
         guard = node.get(ActionGuard.class);
         accounts = node.get(Accounts.class);
@@ -142,10 +145,23 @@ public final class Management {
         directory = node.get(Directory.class);
         externalUsers = node.get(ExternalUsers.class);
         credentials = node.get(LocalCredentials.class);
+        node.add(this);
     }
 
     NodeServices services() {
         return node;
+    }
+
+    /** Returns the registry to which an optional plugin adds its feature. */
+    public PluginFeatures plugins() {
+        return node.plugins();
+    }
+
+    /** Returns the error for a route of an optional plugin that does not run on this node. */
+    public ManagementException absenceOf(OptionalPlugin plugin) {
+        return plugin.isInstalledIn(node.get(KeyValueCache.class).view().stored())
+                ? plugin.notRunning(nodeId())
+                : plugin.notInstalled();
     }
 
     /** Returns the addresses of the other consoles, without a permission check. */

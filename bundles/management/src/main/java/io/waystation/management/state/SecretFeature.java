@@ -22,7 +22,9 @@ public enum SecretFeature {
     LDAP("sign-in.ldap.secret.", "LDAP sign-in"),
     OIDC("sign-in.oidc.secret.", "OpenID Connect"),
     PROXY("outbound.proxy.secret.", "the outbound proxy"),
-    SYSLOG("audit-syslog.secret.", "audit forwarding");
+    SYSLOG("audit-syslog.secret.", "audit forwarding"),
+    MIGRATION(DocumentType.MIGRATION.key(), "the migration from RocketMQ"),
+    BRIDGES(DocumentType.BRIDGES.key(), "JMS bridges");
 
     private final String prefix;
     private final String label;

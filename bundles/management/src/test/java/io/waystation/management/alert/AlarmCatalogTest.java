@@ -79,7 +79,7 @@ final class AlarmCatalogTest {
     void everyRemedyIsAPageOrButtonOfTheConsole() throws IOException {
         Set<String> known = new TreeSet<>();
         for (Path file : sources()) {
-            if (file.startsWith(ROOT.resolve("webapp"))) {
+            if (file.startsWith(ROOT.resolve("webapp")) || file.getParent().endsWith("ui")) {
                 known.addAll(
                         matches(
                                 "(?:@Route\\(value =|String [A-Z_]+ =|case) \"(.*?)\"",

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 
 final class ApiErrorTest {
     @Test
@@ -33,7 +34,8 @@ final class ApiErrorTest {
     void openApiDescribesATextAsAString() {
         assertEquals(
                 "string",
-                OpenApi.DOCUMENT
+                new Routes(List.of())
+                        .document()
                         .at("/components/schemas/ApiError/properties/arguments/items/type")
                         .asText());
     }

@@ -24,6 +24,7 @@ import com.tngtech.archunit.lang.ArchRule;
 import io.waystation.broker.group.GroupEngine;
 import io.waystation.management.Endpoint;
 import io.waystation.management.service.Features;
+import io.waystation.simulation.embedded.OptionalBundles;
 import io.waystation.spi.env.ThreadEnvironment;
 
 import java.nio.file.CopyOption;
@@ -31,6 +32,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -39,6 +41,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Checks the architecture rules, chiefly that a module depends only on lower layers and not on
@@ -65,9 +68,12 @@ class LayersTest {
     private static final String RAFT_PLUGIN = "plugin replication-raft";
     private static final String MANAGEMENT = "management";
     private static final String WEBAPP = "webapp";
+    private static final String MIGRATION = "plugin migration-rocketmq";
+    private static final String BRIDGE = "plugin migration-jms";
     private static final String API_CLIENT = "api-client";
     private static final String DRILL = "drill";
     private static final String LAUNCHER = "launcher";
+    private static final String EXPORT = "org.osgi.annotation.bundle.Export";
 
     /**
      * The packages of the core logic, which must be deterministic so that it can run in the
@@ -137,6 +143,10 @@ class LayersTest {
                     .definedBy("io.waystation.management..")
                     .layer(WEBAPP)
                     .definedBy("io.waystation.webapp..")
+                    .layer(MIGRATION)
+                    .definedBy("io.waystation.migration..")
+                    .layer(BRIDGE)
+                    .definedBy("io.waystation.bridge..")
                     .layer(API_CLIENT)
                     .definedBy("io.waystation.apiclient..")
                     .layer(DRILL)
@@ -177,6 +187,10 @@ class LayersTest {
                     .mayOnlyAccessLayers(SPI, WIRE, CLIENT, CONTROLLER)
                     .whereLayer(WEBAPP)
                     .mayOnlyAccessLayers(MANAGEMENT)
+                    .whereLayer(MIGRATION)
+                    .mayOnlyAccessLayers(SPI, WIRE, CLIENT, CONTROLLER, MANAGEMENT, WEBAPP)
+                    .whereLayer(BRIDGE)
+                    .mayOnlyAccessLayers(SPI, WIRE, CLIENT, CONTROLLER, MANAGEMENT, WEBAPP)
                     .whereLayer(API_CLIENT)
                     .mayOnlyAccessLayers(SPI, WIRE)
                     .whereLayer(DRILL)
@@ -241,24 +255,41 @@ class LayersTest {
                     .resideInAPackage("..bouncycastle..");
 
     @ArchTest
-    static void managementExportsWhatTheConsoleUses(JavaClasses all) {
+    static void managementExportsWhatTheConsoleAndPluginsUse(JavaClasses all) {
         Set<String> used =
-                all
-                        .getPackage("io.waystation.webapp")
-                        .getClassDependenciesFromThisPackageTree()
-                        .stream()
-                        .map(dependency -> dependency.getTargetClass().getPackageName())
-                        .collect(Collectors.toSet());
+                usedBy(all, "webapp", "migration", "bridge")
+                        .map(JavaPackage::getName)
+                        .collect(Collectors.toCollection(HashSet::new));
+        Stream.of("state", "rpc", "metadata")
+                .forEach(name -> used.add("io.waystation.management." + name));
         assertEquals(
                 List.of(),
                 all.getPackage("io.waystation.management").getSubpackagesInTree().stream()
                         .filter(
                                 each ->
                                         used.contains(each.getName())
-                                                != each.isAnnotatedWith(
-                                                        "org.osgi.annotation.bundle.Export"))
+                                                != each.isAnnotatedWith(EXPORT))
                         .map(JavaPackage::getName)
                         .toList());
+    }
+
+    @ArchTest
+    static void optionalPluginsUseOnlyExportedPackages(JavaClasses all) {
+        assertEquals(
+                List.of(),
+                usedBy(all, "migration", "bridge")
+                        .filter(each -> each.getName().startsWith("io.waystation."))
+                        .filter(each -> !each.isAnnotatedWith(EXPORT))
+                        .map(JavaPackage::getName)
+                        .distinct()
+                        .toList());
+    }
+
+    private static Stream<JavaPackage> usedBy(JavaClasses all, String... modules) {
+        return Stream.of(modules)
+                .map(module -> all.getPackage("io.waystation." + module))
+                .flatMap(module -> module.getClassDependenciesFromThisPackageTree().stream())
+                .map(dependency -> dependency.getTargetClass().getBaseComponentType().getPackage());
     }
 
     @ArchTest
@@ -269,6 +300,9 @@ class LayersTest {
                     .should()
                     .beDeclaredInClassesThat()
                     .belongToAnyOf(Features.endpoints().toArray(Class<?>[]::new))
+                    .orShould()
+                    .beDeclaredInClassesThat()
+                    .belongToAnyOf(OptionalBundles.endpoints().toArray(Class<?>[]::new))
                     .orShould()
                     .beDeclaredInClassesThat()
                     .resideInAPackage("io.waystation.management.api");

@@ -7,6 +7,7 @@ import io.waystation.management.service.Features;
 import io.waystation.management.service.Management;
 import io.waystation.management.service.Operator;
 import io.waystation.management.state.KeyValueCache;
+import io.waystation.simulation.embedded.OptionalBundles;
 import io.waystation.simulation.site.SiteNodes;
 
 import org.junit.jupiter.api.AfterAll;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 
 /** Checks the registered features against a running node. */
 final class RegistrationTest {
@@ -26,6 +28,7 @@ final class RegistrationTest {
     static void start(@TempDir Path directory) throws Exception {
         nodes = new SiteNodes(directory);
         nodes.startStandalone("a1");
+        OptionalBundles.installAll(nodes.administrator("a1"));
     }
 
     @AfterAll
@@ -41,7 +44,7 @@ final class RegistrationTest {
                         Files.readString(nodes.node("a1").data().resolve("local-key")),
                         "127.0.0.1");
 
-        Features.endpoints()
+        Stream.concat(Features.endpoints().stream(), OptionalBundles.endpoints().stream())
                 .forEach(type -> assertSame(operator.feature(type), operator.feature(type)));
         assertThrows(IllegalStateException.class, () -> operator.feature(KeyValueCache.class));
     }

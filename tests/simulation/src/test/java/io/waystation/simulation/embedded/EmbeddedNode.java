@@ -107,6 +107,7 @@ public final class EmbeddedNode {
         this.log = log;
         Files.createDirectories(home.data());
         Files.createDirectories(home.etc());
+        OptionalBundles.writeTo(directory);
         configure(settings);
     }
 

@@ -17,6 +17,7 @@ import io.waystation.launcher.cli.RequestCommand;
 import io.waystation.management.api.ApiRequest;
 import io.waystation.management.api.HttpApi;
 import io.waystation.simulation.embedded.NodeApi;
+import io.waystation.simulation.embedded.OptionalBundles;
 import io.waystation.simulation.site.SiteNodes;
 
 import org.junit.jupiter.api.AfterAll;
@@ -64,6 +65,7 @@ final class RequestCommandsTest {
         nodes = new SiteNodes(directory);
         nodes.startStandalone("a1");
         NodeApi administrator = nodes.administrator("a1");
+        OptionalBundles.installAll(administrator);
         document = administrator.get("/openapi.json");
         JsonNode token =
                 administrator.post("/tokens", Map.of("name", "cli", "role", "administrator"));

@@ -10,6 +10,7 @@ import io.waystation.management.plugin.PluginFile;
 import io.waystation.management.plugin.Plugins;
 import io.waystation.management.plugin.cluster.ClusterPlugins;
 import io.waystation.management.plugin.cluster.PluginOverview.Entry;
+import io.waystation.management.plugin.cluster.PluginOverview.Source;
 import io.waystation.management.plugin.cluster.RolloutPlan;
 import io.waystation.spi.text.Text;
 import io.waystation.webapp.ui.ConsoleView;
@@ -108,9 +109,11 @@ record PluginForms(ConsoleView view) {
 
     void remove(Entry plugin) {
         Plugins local = view.operator().plugins();
-        Paragraph effect = text("plugins.removeHelp");
+        boolean isOptional = plugin.source() == Source.OPTIONAL;
+        Paragraph effect = text(isOptional ? "plugins.removeOptionalHelp" : "plugins.removeHelp");
         Paragraph localEffect = text("plugins.removeHereHelp");
         Checkbox isLocal = onlyThisNode(effect, localEffect);
+        isLocal.setVisible(!isOptional);
         new Form(view, view.getTranslation("plugins.remove", plugin.name()))
                 .with(effect, localEffect, isLocal)
                 .open(

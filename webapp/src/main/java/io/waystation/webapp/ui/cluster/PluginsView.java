@@ -13,6 +13,8 @@ import io.waystation.management.plugin.PluginActions;
 import io.waystation.management.plugin.PluginExtensions.Offer;
 import io.waystation.management.plugin.PluginPanel;
 import io.waystation.management.plugin.Plugins;
+import io.waystation.management.plugin.cluster.OptionalPlugins;
+import io.waystation.management.plugin.cluster.OptionalPlugins.OptionalPluginStatus;
 import io.waystation.management.plugin.cluster.PluginOverview;
 import io.waystation.management.plugin.cluster.PluginOverview.Entry;
 import io.waystation.management.plugin.cluster.PluginOverview.Source;
@@ -45,6 +47,7 @@ public final class PluginsView extends LiveView<PluginsView.Data> {
     public record Data(
             String node,
             PluginOverview overview,
+            List<String> installable,
             List<Offer> offers,
             List<PluginPanel> panels,
             List<NodePort> ports) {}
@@ -53,6 +56,7 @@ public final class PluginsView extends LiveView<PluginsView.Data> {
     private final RolloutPanel rollout = new RolloutPanel();
     private final Rows<Entry> rows = new Rows<>(Entry::name);
     private final PluginGrid grid = new PluginGrid(rows);
+    private final OptionalPluginList optional = new OptionalPluginList(this);
     private final H3 ofThisNode = new H3();
     private final HorizontalLayout actions = new HorizontalLayout();
     private final PortGrid ports = new PortGrid();
@@ -84,7 +88,7 @@ public final class PluginsView extends LiveView<PluginsView.Data> {
                 .appendTo(grid, rows);
         actions.setId("plugin-actions");
         actions.setWrap(true);
-        add(rollout, grid, ofThisNode, actions, panels, portsPanel());
+        add(rollout, grid, optional, ofThisNode, actions, panels, portsPanel());
     }
 
     private Panel portsPanel() {
@@ -139,6 +143,10 @@ public final class PluginsView extends LiveView<PluginsView.Data> {
         return new Data(
                 operator.clusterPlugins().node(),
                 operator.clusterPlugins().overview(),
+                operator.feature(OptionalPlugins.class).list().stream()
+                        .filter(plugin -> !plugin.installed())
+                        .map(OptionalPluginStatus::name)
+                        .toList(),
                 offers,
                 operator.plugins().panels(),
                 operator.plugins().ports());
@@ -152,6 +160,9 @@ public final class PluginsView extends LiveView<PluginsView.Data> {
         if (before == null || !before.overview().equals(data.overview())) {
             rollout.show(data.overview().rollout());
             rows.show(data.overview().plugins());
+        }
+        if (before == null || !before.installable().equals(data.installable())) {
+            optional.show(data.installable());
         }
         if (before == null || !before.offers().equals(data.offers())) {
             actions.removeAll();

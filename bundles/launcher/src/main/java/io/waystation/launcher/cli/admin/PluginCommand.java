@@ -20,6 +20,7 @@ import picocli.CommandLine.Parameters;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 
 /** The {@code waystation plugin} command and its subcommands. */
@@ -61,7 +62,12 @@ public final class PluginCommand extends CommandGroup {
             })
     static final class Install extends ConsoleCommand {
 
-        @Parameters(paramLabel = "JAR", description = "The plugin's file.")
+        @Parameters(
+                paramLabel = "JAR",
+                description =
+                        "The plugin's file, or the name of an optional plugin: migration-rocketmq"
+                            + " or migration-jms. All nodes start an optional plugin at once,"
+                            + " without a rollback.")
         private Path jar = Path.of("");
 
         @Option(
@@ -80,6 +86,18 @@ public final class PluginCommand extends CommandGroup {
 
         @Override
         public void run(ApiClient client) {
+            if (!Files.isRegularFile(jar) && jar.toString().matches("[a-z][a-z-]*")) {
+                String path = "/optional-plugins/" + jar;
+                printOne(
+                        isDryRun ? client.get(path) : client.put(path, Map.of()),
+                        "name",
+                        "installed");
+            } else {
+                upload(client);
+            }
+        }
+
+        private void upload(ApiClient client) {
             if (!Files.isRegularFile(jar) || !Files.isReadable(jar)) {
                 throw new StartException(jar + " is not a readable file");
             }

@@ -2,6 +2,7 @@ package io.waystation.management.plugin.cluster;
 
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.Rejection;
 import io.waystation.management.cluster.Polling;
 import io.waystation.management.plugin.InstalledPlugins;
 import io.waystation.spi.replication.ReplicationStrategy;
@@ -55,6 +56,10 @@ record BundleProbe(BundleContext container) {
         return Stream.of(container.getBundles())
                 .filter(bundle -> WATCHER.equals(bundle.getSymbolicName()))
                 .allMatch(bundle -> bundle.getState() == Bundle.ACTIVE);
+    }
+
+    void awaitWatching() {
+        await(this::isWatching, Rejection.NODE_NOT_READY.text());
     }
 
     Optional<Bundle> bundle(Path jar) {
@@ -140,7 +145,7 @@ record BundleProbe(BundleContext container) {
         }
     }
 
-    private static Text describe(Throwable error) {
+    static Text describe(Throwable error) {
         Throwable root = error;
         for (int depth = 0; depth < 10 && root.getCause() != null; depth++) {
             root = root.getCause();

@@ -16,7 +16,6 @@ import io.waystation.management.plugin.PluginFile;
 import io.waystation.management.plugin.Plugins;
 import io.waystation.management.plugin.cluster.Rollout.Step;
 import io.waystation.management.plugin.cluster.Rollout.StepState;
-import io.waystation.management.rpc.NodeCall;
 import io.waystation.management.state.KeyValueCache;
 import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.cluster.FeatureLevel;
@@ -42,13 +41,16 @@ public final class ClusterPlugins {
     private final KeyValueCache store;
     private final StrategyUsers users;
     private final OperationLedger operations;
+    private final OptionalPlugins optional;
 
     ClusterPlugins(
             ActionContext context,
             NodePlugins local,
             KeyValueCache store,
             StrategyUsers users,
-            OperationLedger operations) {
+            OperationLedger operations,
+            OptionalPlugins optional) {
+        this.optional = optional;
         this.operations = operations;
         this.context = context;
         this.local = local;
@@ -80,7 +82,12 @@ public final class ClusterPlugins {
             String node = nodes.get(i);
             responses.get(i).ifPresent(report -> reports.put(node, report));
         }
-        return PluginOverview.of(catalog, nodes, reports);
+        List<String> installed =
+                Stream.of(OptionalPlugin.values())
+                        .filter(each -> each.isInstalledIn(store.view().stored()))
+                        .map(OptionalPlugin::symbolicName)
+                        .toList();
+        return PluginOverview.of(catalog, installed, nodes, reports);
     }
 
     private Optional<NodeReport> report(String node) {
@@ -113,7 +120,14 @@ public final class ClusterPlugins {
         List<String> all = Stream.concat(peers.others().stream(), Stream.of(node())).toList();
         List<String> nodes = all.stream().filter(peers::isReachable).toList();
         List<Text> obstacles = new ArrayList<>(levelObstacles());
-        if (local.installed().isShipped(file.symbolicName())) {
+        if (OptionalPlugin.named(file.symbolicName()).isPresent()) {
+            obstacles.add(
+                    Text.of(
+                            "PLUGIN_OPTIONAL",
+                            "Every node already has the jar of {0}. Install it by that name,"
+                                + " without an upload",
+                            file.symbolicName()));
+        } else if (local.installed().isShipped(file.symbolicName())) {
             obstacles.add(shipped(file.symbolicName()));
         }
         if (nodes.size() <= all.size() / 2) {
@@ -209,7 +223,8 @@ public final class ClusterPlugins {
         RolloutPlan plan = plan(file);
         plan.check(allowDowntime);
         local.jars().put(file.sha256(), target -> Channels.newOutputStream(target).write(jar));
-        callAll(plan.nodes(), NodePlugins.STAGE, new NodePlugins.Staging(file.sha256(), node()));
+        peers.callAll(
+                plan.nodes(), NodePlugins.STAGE, new NodePlugins.Staging(file.sha256(), node()));
         Rollout rollout =
                 new Rollout(
                         new PluginRelease(
@@ -243,7 +258,8 @@ public final class ClusterPlugins {
     /**
      * Orders all nodes to delete a plugin, however it was installed.
      *
-     * @throws ManagementException INVALID if it is shipped, or a broker group uses its strategy
+     * @throws ManagementException INVALID if it is shipped, a broker group uses its strategy, or it
+     *     is optional and has unfinished work
      */
     @Endpoint(
             route = "DELETE /cluster-plugins/{name}",
@@ -256,10 +272,15 @@ public final class ClusterPlugins {
                 () -> {
                     ManagementException.requireNone(levelObstacles());
                     store.refresh();
-                    checkRemovable(read(), name);
-                    boolean unused = PluginCatalog.update(store, catalog -> remove(catalog, name));
-                    local.wake();
+                    optional.installed(name)
+                            .ifPresentOrElse(optional::remove, () -> removeJars(name));
                 });
+    }
+
+    private void removeJars(String name) {
+        checkRemovable(read(), name);
+        boolean unused = PluginCatalog.update(store, catalog -> remove(catalog, name));
+        local.wake();
     }
 
     private void checkRemovable(PluginOverview overview, String name) {
@@ -332,30 +353,10 @@ public final class ClusterPlugins {
             }
         }
         PluginOverview.Entry plugin = entry(read(), name);
-        callAll(nodes, NodePlugins.SWITCH, new NodePlugins.Switch(plugin.name(), isRunning));
+        peers.callAll(nodes, NodePlugins.SWITCH, new NodePlugins.Switch(plugin.name(), isRunning));
     }
 
     private static PluginOverview.Entry entry(PluginOverview overview, String name) {
         return overview.find(name).orElseThrow(() -> ManagementException.notFound("plugin", name));
-    }
-
-    /** Calls all the nodes, and then throws if any has failed. */
-    private <Q> void callAll(List<String> nodes, NodeCall<Q, String> call, Q request) {
-        List<Text> problems =
-                Requests.map(nodes, node -> problemOf(node, call, request)).stream()
-                        .flatMap(Optional::stream)
-                        .toList();
-        if (!problems.isEmpty()) {
-            throw new ManagementException(Reason.FAILED, Text.join("; ", problems));
-        }
-    }
-
-    private <Q> Optional<Text> problemOf(String node, NodeCall<Q, String> call, Q request) {
-        try {
-            String unused = peers.calls().call(node, call, request);
-            return Optional.empty();
-        } catch (ManagementException e) {
-            return Optional.of(Text.concat(node, ": ", e.text()));
-        }
     }
 }

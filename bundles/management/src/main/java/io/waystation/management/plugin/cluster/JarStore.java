@@ -32,9 +32,6 @@ import java.util.stream.Stream;
  */
 final class JarStore {
 
-    private static final NodeCall<Range, Chunk> READ =
-            new NodeCall<>("plugins.read", Range.class, Chunk.class, Duration.ofSeconds(15));
-
     /** Small, because the same connection carries replication and heartbeats. */
     private static final int CHUNK_BYTES = 256 << 10;
 
@@ -49,14 +46,17 @@ final class JarStore {
     record Chunk(String bytes) {}
 
     private final Path directory;
+    private final NodeCall<Range, Chunk> read;
 
-    JarStore(Path directory) {
+    /** Creates a store that exchanges jars with the other nodes' stores of the same name. */
+    JarStore(String name, Path directory) {
+        read = new NodeCall<>(name + ".read", Range.class, Chunk.class, Duration.ofSeconds(15));
         this.directory = directory;
     }
 
     /** Lets the other nodes download from this store. */
     void serve(NodeCalls calls) {
-        calls.serve(READ, this::read);
+        calls.serve(read, this::read);
     }
 
     Path path(String sha256) {
@@ -124,7 +124,7 @@ final class JarStore {
     private void download(NodeCalls calls, String node, String sha256, OutputStream out)
             throws IOException {
         for (long offset = 0; offset <= PluginFile.BYTES_MAX; offset += CHUNK_BYTES) {
-            Chunk chunk = calls.call(node, READ, new Range(sha256, offset));
+            Chunk chunk = calls.call(node, read, new Range(sha256, offset));
             byte[] bytes = Base64.getDecoder().decode(chunk.bytes());
             out.write(bytes);
             if (bytes.length < CHUNK_BYTES) {
@@ -144,10 +144,17 @@ final class JarStore {
 
     /** Deletes all other files, except recent ones. */
     void retain(Set<String> hashes) throws IOException {
+        retain(hashes, Instant.now().minus(UNUSED_AGE_MAX));
+    }
+
+    void deleteAll() throws IOException {
+        retain(Set.of(), Instant.MAX);
+    }
+
+    private void retain(Set<String> hashes, Instant oldest) throws IOException {
         if (Files.notExists(directory)) {
             return;
         }
-        Instant oldest = Instant.now().minus(UNUSED_AGE_MAX);
         try (Stream<Path> files = Files.list(directory)) {
             for (Path file : files.toList()) {
                 if (!hashes.contains(String.valueOf(file.getFileName()))

@@ -6,6 +6,7 @@ import io.waystation.management.Change;
 import io.waystation.management.ManagementException;
 import io.waystation.management.auth.ActionGuard;
 import io.waystation.management.connect.GroupReader;
+import io.waystation.management.metadata.NodeMetadata;
 import io.waystation.management.operation.Operation;
 import io.waystation.management.plugin.InstalledPlugins;
 import io.waystation.management.plugin.Plugin;
@@ -31,8 +32,10 @@ import org.osgi.service.component.annotations.Reference;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
@@ -55,6 +58,9 @@ public final class NodePlugins implements NodeAlarmSource {
             new NodeCall<>("plugins.stage", Staging.class, String.class, Duration.ofMinutes(2));
     static final NodeCall<Switch, String> SWITCH =
             new NodeCall<>("plugins.switch", Switch.class, String.class, Duration.ofSeconds(40));
+    static final NodeCall<OptionalPlugin, String> REFRESH =
+            new NodeCall<>(
+                    "plugins.refresh", OptionalPlugin.class, String.class, Duration.ofMinutes(2));
 
     /** A request to download a jar from the node {@code source}. */
     record Staging(String sha256, String source) {}
@@ -74,6 +80,7 @@ public final class NodePlugins implements NodeAlarmSource {
     private final JarStore jars;
     private final PluginJournal journal;
     private final Subscription subscription;
+    private final Map<OptionalPlugin, OptionalLoader> loaders = new EnumMap<>(OptionalPlugin.class);
     private final AtomicBoolean hasActivatedManagement = new AtomicBoolean();
     private volatile @Nullable AgentThread thread;
 
@@ -82,15 +89,22 @@ public final class NodePlugins implements NodeAlarmSource {
             Settings settings,
             BundleContext container,
             @Reference NodeTransport transport,
-            @Reference NodeCalls calls) {
+            @Reference NodeCalls calls,
+            @Reference NodeMetadata metadata) {
         Path directory = resolved(Path.of(settings.data_folder()).resolveSibling("plugins"));
         peers = new Peers(transport, calls);
         installed = new InstalledPlugins(container, directory);
         probe = new BundleProbe(container);
-        jars = new JarStore(directory.resolve(".cluster/jars"));
+        jars = new JarStore("plugins", directory.resolve(".cluster/jars"));
         journal = new PluginJournal(directory, directory.resolve(".cluster/journal"), jars);
         journal.recover();
+        for (OptionalPlugin plugin : OptionalPlugin.values()) {
+            SharedJars uploads =
+                    new SharedJars(plugin.symbolicName(), directory.resolve(".cluster"), peers);
+            loaders.put(plugin, new OptionalLoader(plugin, metadata.store(), probe, uploads));
+        }
         jars.serve(calls);
+        calls.serve(REFRESH, this::refresh);
         calls.serve(REPORT, _ -> report());
         calls.serve(STAGE, this::stage);
         calls.serve(SWITCH, this::apply);
@@ -128,6 +142,11 @@ public final class NodePlugins implements NodeAlarmSource {
     /** Returns this node's plugins. */
     public InstalledPlugins installed() {
         return installed;
+    }
+
+    /** Returns the jars that were uploaded for a plugin. Removing the plugin deletes them. */
+    public SharedJars jarsOf(OptionalPlugin plugin) {
+        return Objects.requireNonNull(loaders.get(plugin)).jars();
     }
 
     /** Returns the names of the plugins of which a component has failed to start. */
@@ -205,6 +224,13 @@ public final class NodePlugins implements NodeAlarmSource {
 
     @Override
     public List<ReplicaAlarm> alarms() {
+        return Stream.concat(
+                        rolloutAlarms(),
+                        loaders.values().stream().flatMap(each -> each.alarm().stream()))
+                .toList();
+    }
+
+    private Stream<ReplicaAlarm> rolloutAlarms() {
         return problems().entrySet().stream()
                 .map(
                         each ->
@@ -214,13 +240,13 @@ public final class NodePlugins implements NodeAlarmSource {
                                         0,
                                         "The node lacks version %s of the cluster's plugin: %s"
                                                 .formatted(
-                                                        each.getKey().version(), each.getValue())))
-                .toList();
+                                                        each.getKey().version(), each.getValue())));
     }
 
     private NodeReport report() {
         Map<String, Text> problems = new TreeMap<>();
         problems().forEach((release, problem) -> problems.put(release.name(), problem));
+        loaders.forEach((plugin, loader) -> problems.put(plugin.symbolicName(), loader.failure()));
         return new NodeReport(installed.list().stream().map(this::describe).toList(), problems);
     }
 
@@ -241,6 +267,11 @@ public final class NodePlugins implements NodeAlarmSource {
                 !plugin.isRemovable(),
                 bundle == null ? List.of() : probe.strategies(bundle),
                 bundle != null && isActive ? Text.plain(probe.problem(bundle)) : problem);
+    }
+
+    private String refresh(OptionalPlugin plugin) {
+        Objects.requireNonNull(loaders.get(plugin)).refresh();
+        return "";
     }
 
     private String stage(Staging staging) {
@@ -264,6 +295,7 @@ public final class NodePlugins implements NodeAlarmSource {
     @Deactivate
     public void close() {
         subscription.close();
+        loaders.values().forEach(OptionalLoader::close);
         stop();
     }
 }

@@ -21,7 +21,12 @@ public final class PluginFeature implements ManagementFeature {
 
     @Override
     public List<Class<?>> endpoints() {
-        return List.of(Plugins.class, PluginsApi.class, PluginActions.class, ClusterPlugins.class);
+        return List.of(
+                Plugins.class,
+                PluginsApi.class,
+                PluginActions.class,
+                ClusterPlugins.class,
+                OptionalPlugins.class);
     }
 
     @Override

@@ -25,6 +25,8 @@ public record PluginOverview(List<Entry> plugins, @Nullable Rollout rollout) {
         NODE,
         /** It is part of the installation. */
         SHIPPED,
+        /** It is an {@link OptionalPlugin} that an administrator has installed. */
+        OPTIONAL,
         /** It was removed from the cluster, and some nodes have yet to delete it. */
         REMOVED
     }
@@ -99,12 +101,17 @@ public record PluginOverview(List<Entry> plugins, @Nullable Rollout rollout) {
     /**
      * Combines the catalog with the nodes' reports.
      *
+     * @param optional the names of the installed optional plugins
      * @param reports the reports of the nodes that responded
      */
     static PluginOverview of(
-            PluginCatalog catalog, List<String> nodes, Map<String, NodeReport> reports) {
+            PluginCatalog catalog,
+            List<String> optional,
+            List<String> nodes,
+            Map<String, NodeReport> reports) {
         List<Entry> entries =
                 Stream.of(
+                                optional.stream(),
                                 catalog.plugins().stream().map(PluginRelease::name),
                                 catalog.removals().stream().map(PluginCatalog.Removal::name),
                                 reports.values().stream()
@@ -113,7 +120,7 @@ public record PluginOverview(List<Entry> plugins, @Nullable Rollout rollout) {
                         .flatMap(names -> names)
                         .distinct()
                         .sorted()
-                        .map(name -> entry(name, catalog, nodes, reports))
+                        .map(name -> entry(name, optional.contains(name), catalog, nodes, reports))
                         .toList();
         return new PluginOverview(entries, catalog.rollout());
     }
@@ -128,6 +135,7 @@ public record PluginOverview(List<Entry> plugins, @Nullable Rollout rollout) {
 
     private static Entry entry(
             String name,
+            boolean isOptional,
             PluginCatalog catalog,
             List<String> nodes,
             Map<String, NodeReport> reports) {
@@ -135,7 +143,7 @@ public record PluginOverview(List<Entry> plugins, @Nullable Rollout rollout) {
         String sha256 = release.map(PluginRelease::sha256).orElse("");
         return new Entry(
                 name,
-                source(name, catalog, reports),
+                isOptional ? Source.OPTIONAL : source(name, catalog, reports),
                 release.map(PluginRelease::version).orElse(""),
                 sha256,
                 nodes.stream()

@@ -30,7 +30,7 @@ final class PluginJournalTest {
     PluginJournalTest(@TempDir Path directory) {
         this.directory = directory;
         jar = directory.resolve("audit.jar");
-        jars = new JarStore(directory.resolve(".cluster/jars"));
+        jars = new JarStore("plugins", directory.resolve(".cluster/jars"));
         put(NEW.sha256(), "new");
     }
 

@@ -8,6 +8,8 @@ import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import io.waystation.management.Action;
+import io.waystation.management.plugin.cluster.OptionalPlugin;
+import io.waystation.simulation.embedded.OptionalBundles;
 
 import org.junit.jupiter.api.Test;
 
@@ -15,30 +17,53 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
+/** Checks the routes of a node with all optional plugins. */
 final class RoutesTest {
+    private static final Routes ROUTES = new Routes(OptionalBundles.endpoints());
+
+    @Test
+    void thePathOfARouteTellsWhichPluginItNeeds() {
+        for (Route route : ROUTES.all()) {
+            Class<?> type = route.method().getDeclaringClass();
+            assertEquals(
+                    Stream.of(OptionalPlugin.values())
+                            .filter(
+                                    each ->
+                                            OptionalBundles.feature(each)
+                                                    .endpoints()
+                                                    .contains(type))
+                            .findFirst(),
+                    OptionalPlugin.serving(route.path()),
+                    route.pattern());
+        }
+    }
+
     @Test
     void routesAreUnambiguous() {
         Set<String> patterns = new HashSet<>();
-        Routes.all().forEach(route -> assertTrue(patterns.add(route.pattern()), route.pattern()));
+        ROUTES.all().forEach(route -> assertTrue(patterns.add(route.pattern()), route.pattern()));
         assertEquals(
                 "/jms/transactions",
-                Routes.find(new ApiRequest("GET", "/jms/transactions", Map.of(), "")).path());
+                ROUTES.find(new ApiRequest("GET", "/jms/transactions", Map.of(), ""))
+                        .orElseThrow()
+                        .path());
     }
 
     @Test
     void everyActionHasARoute() {
-        Set<Action> missing = new HashSet<>(Routes.ACTIONS.values());
-        Routes.all().stream()
+        Set<Action> missing = new HashSet<>(ROUTES.actions());
+        ROUTES.all().stream()
                 .filter(route -> !Routes.isPublic(route))
-                .map(Routes::action)
+                .map(ROUTES::action)
                 .forEach(missing::remove);
         assertEquals(Set.of(), missing);
     }
 
     @Test
     void theDocumentDescribesRequestsAndResponses() {
-        JsonNode create = OpenApi.DOCUMENT.at("/paths/~1topics/post");
+        JsonNode create = ROUTES.document().at("/paths/~1topics/post");
         assertEquals("OPERATOR", create.path("x-role").asText());
         assertEquals("integer", create.findPath("queues").path("type").asText());
         assertEquals(8, create.findPath("queues").path("default").asInt());
@@ -47,10 +72,10 @@ final class RoutesTest {
                 create.at("/responses/200").findPath("$ref").asText());
         assertEquals(
                 "boolean",
-                OpenApi.DOCUMENT.at("/components/schemas/Topic/properties/ordered/type").asText());
-        OpenApi.DOCUMENT
+                ROUTES.document().at("/components/schemas/Topic/properties/ordered/type").asText());
+        ROUTES.document()
                 .findValuesAsText("$ref")
-                .forEach(ref -> assertTrue(OpenApi.DOCUMENT.at(ref.substring(1)).isObject(), ref));
+                .forEach(ref -> assertTrue(ROUTES.document().at(ref.substring(1)).isObject(), ref));
     }
 
     /**
@@ -59,7 +84,7 @@ final class RoutesTest {
      */
     @Test
     void responsesContainOnlyPlainTypes() {
-        for (Route route : Routes.all()) {
+        for (Route route : ROUTES.all()) {
             JavaType result = Json.MAPPER.constructType(route.method().getGenericReturnType());
             assertPlain(
                     result.hasRawClass(Optional.class) ? result.containedType(0) : result,
