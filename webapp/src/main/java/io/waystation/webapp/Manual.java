@@ -39,7 +39,6 @@ final class Manual {
     /** Returns the pages that the tables of contents list, in their order. */
     static List<String> contents() {
         return Stream.of("/docs/README.md", "/docs/zh/README.md")
-                .filter(Manual::contains)
                 .flatMap(Manual::linksOf)
                 .filter(path -> contains(path) && !path.endsWith("/README.md"))
                 .distinct()

@@ -32,7 +32,7 @@ final class ManualPage {
             <link rel="stylesheet" href="%1$smanual.css">
             <header>
               <a href="%1$smanual/docs/README.md">Waystation manual</a>
-              <a href="%1$smanual/docs/zh/concepts/overview.md" lang="zh">中文</a>
+              <a href="%1$smanual/docs/zh/README.md" lang="zh">中文</a>
               <form action="%1$smanual/search" role="search">
                 <input type="search" name="q" aria-label="Search the manual" required>
                 <button>Search</button>

@@ -76,9 +76,12 @@ final class Views {
                     VaadinIcon.DASHBOARD,
                     tab(OverviewView.class, "overview.title", "start/console.md#health"),
                     tab(AlarmsView.class, "alarms.title", "tasks/monitoring.md#alarms").byName(),
-                    tab(ChartsView.class, "charts.title", "start/console.md#chart-history"),
+                    tab(
+                            ChartsView.class,
+                            "charts.title",
+                            "reference/console-figures.md#chart-history"),
                     tab(OperationsView.class, "operations.title", "reference/long-operations.md"),
-                    tab(EventsView.class, "events.title", "start/console.md#events"));
+                    tab(EventsView.class, "events.title", "reference/console-figures.md#events"));
 
     private static final Menu.Entry TOPICS =
             entry(
@@ -166,14 +169,17 @@ final class Views {
             entry(
                     "users.title",
                     VaadinIcon.USER,
-                    tab(UsersView.class, "users.title", "start/console.md#roles-and-sessions")
+                    tab(UsersView.class, "users.title", "tasks/accounts.md#roles-and-sessions")
                             .needs(Role.ADMINISTRATOR),
                     tab(RolesView.class, "roles.title", "tasks/roles.md").needs(Role.ADMINISTRATOR),
                     tab(SignInView.class, "signIn.title", "tasks/sign-in.md")
                             .needs(Role.ADMINISTRATOR),
-                    tab(ApiTokensView.class, "tokens.title", "tasks/monitoring.md#api-tokens")
+                    tab(ApiTokensView.class, "tokens.title", "tasks/accounts.md#api-tokens")
                             .needs(Role.ADMINISTRATOR),
-                    tab(SessionsView.class, "sessions.title", "start/console.md#roles-and-sessions")
+                    tab(
+                                    SessionsView.class,
+                                    "sessions.title",
+                                    "tasks/accounts.md#roles-and-sessions")
                             .needs(Role.ADMINISTRATOR));
 
     private static final Menu.Entry SECURITY =
@@ -187,7 +193,7 @@ final class Views {
                                     "tasks/client-certificates.md")
                             .needs(Role.ADMINISTRATOR),
                     tab(SecretsView.class, "secrets.title", "tasks/secrets.md"),
-                    tab(AuditView.class, "audit.title", "start/console.md#audit-log")
+                    tab(AuditView.class, "audit.title", "tasks/accounts.md#audit-log")
                             .needs(Role.ADMINISTRATOR),
                     tab(SyslogView.class, "syslog.title", "tasks/monitoring.md#audit-to-syslog")
                             .needs(Role.ADMINISTRATOR));
@@ -236,7 +242,7 @@ final class Views {
                             USERS,
                             SECURITY,
                             SETTINGS),
-                    List.of(detail(AccountView.class, "start/console.md#lost-password").byName()));
+                    List.of(detail(AccountView.class, "tasks/accounts.md#lost-password").byName()));
 
     private Views() {}
 

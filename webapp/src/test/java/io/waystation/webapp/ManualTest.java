@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.jsoup.Jsoup;
 import org.jsoup.nodes.Document;
+import org.jsoup.nodes.Element;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -13,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 final class ManualTest {
@@ -27,6 +29,31 @@ final class ManualTest {
                             .filter(path -> !path.matches(".*/(README.md|decisions/.*)"))
                             .toList());
         }
+    }
+
+    @Test
+    void startAndConceptsHaveTheSameOutlineInChinese() {
+        for (String path : Manual.contents()) {
+            if (path.matches("/docs/(start|concepts)/.*")) {
+                assertEquals(outline(path), outline(path.replace("/docs/", "/docs/zh/")), path);
+            }
+        }
+    }
+
+    /** The generated pages quote the product's help, which upgraded clusters show too. */
+    @Test
+    void onlyTheUpgradePageHasConditionsOfEarlierReleases() {
+        Pattern condition =
+                Pattern.compile("(?i)feature level \\d|(earlier|older|first|second|third) release");
+        assertEquals(
+                List.of("/docs/tasks/upgrading.md"),
+                Manual.contents().stream()
+                        .filter(
+                                path ->
+                                        !path.matches(
+                                                "/docs/(architecture|reference/(cli|settings)).md"))
+                        .filter(path -> condition.matcher(Manual.page(path).text()).find())
+                        .toList());
     }
 
     @Test
@@ -60,6 +87,12 @@ final class ManualTest {
         Document page = Jsoup.parse(ManualSearch.results(query).outerHtml());
         assertEquals(query, page.expectFirst("input").val());
         assertFalse(page.is(":has(b)"));
+    }
+
+    private static List<String> outline(String path) {
+        return Manual.page(path).select("h2, h3, img, pre, li, tr").stream()
+                .map(Element::tagName)
+                .toList();
     }
 
     private static List<String> search(String query) {

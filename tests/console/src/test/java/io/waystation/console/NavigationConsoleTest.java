@@ -78,6 +78,12 @@ final class NavigationConsoleTest {
         browser.go("/manual/docs/console.md#health");
         browser.seeText(":target", "Health");
         assertEquals(true, browser.script("return document.images[0].naturalWidth > 0"));
+
+        browser.click("header a[lang=zh]");
+        browser.click("a[href='concepts/layouts.md']");
+        browser.seeText("h1", "部署形态");
+        assertEquals(true, browser.script("return document.images[1].naturalWidth > 0"));
+        browser.picture("help-layouts");
     }
 
     @Test

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 
 /**
  * Measures what RocketMQ's clients with default settings see while a master's node stays down, and
- * prints the rows of the table in {@code docs/tasks/client-failover.md}.
+ * prints the rows of the table in {@code docs/reference/benchmarks.md}.
  *
  * <p>One failure hits all layouts at once, each with a topic and clients of its own. It is the
  * worst case: the clients have just refreshed their routes, from the name server of the node that

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Grows a cluster from one node to three under load, as docs/tasks/operations.md describes. */
+/** Grows a cluster from one node to three under load, as docs/tasks/unattended.md describes. */
 @DisabledIfSystemProperty(
         named = "server",
         matches = "rocketmq",

@@ -86,9 +86,7 @@ class MonitoredNodeTest {
                                         line.contains("orders")
                                                 && !line.startsWith("waystation_storage_")),
                 "only the storage metrics, whose number is limited, name topics");
-        String manual =
-                Files.readString(Locations.root().resolve("docs/tasks/monitoring.md"))
-                        + Files.readString(Locations.root().resolve("docs/tasks/storage.md"));
+        String manual = Files.readString(Locations.root().resolve("docs/reference/metrics.md"));
         Pattern.compile("# TYPE (waystation_\\w+)")
                 .matcher(metrics)
                 .results()

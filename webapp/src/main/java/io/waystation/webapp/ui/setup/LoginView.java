@@ -52,7 +52,7 @@ public final class LoginView extends VerticalLayout
         problem.getElement().setAttribute("role", "alert");
         add(new H1("Waystation"), new InstallationLabel(), name, password, submit);
         CurrentUser.management().openIdConnect().displayName().ifPresent(this::addOidcButton);
-        add(new HelpLink("start/console.md#lost-password"), problem);
+        add(new HelpLink("tasks/accounts.md#lost-password"), problem);
     }
 
     private void addOidcButton(String provider) {
