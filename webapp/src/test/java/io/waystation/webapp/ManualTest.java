@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.eclipse.jetty.ee11.servlet.ServletContextHandler;
+import org.eclipse.jetty.server.LocalConnector;
+import org.eclipse.jetty.server.Server;
 import org.jsoup.Jsoup;
 import org.jsoup.nodes.Document;
 import org.jsoup.nodes.Element;
@@ -67,6 +70,28 @@ final class ManualTest {
     }
 
     @Test
+    void servesFormerUrlsPicturesAndSearches() throws Exception {
+        Server server = new Server();
+        LocalConnector http = new LocalConnector(server);
+        ServletContextHandler context = new ServletContextHandler();
+        context.addServlet(new ManualServlet(), ManualServlet.PATHS);
+        server.addConnector(http);
+        server.setHandler(context);
+        server.start();
+        try {
+            assertResponse(http, "docs/tls.md", 302, "Location: tasks/tls.md");
+            assertResponse(http, "docs/zh/start/install.md", 200, "\"../../../../manual/search");
+            assertResponse(http, "docs/images/cluster.svg", 200, "image/svg+xml");
+            assertResponse(http, "docs/missing.md", 404, "no such page");
+            assertResponse(http, "search?q=%E4%BB%B2%E8%A3%81", 200, "zh/concepts/layouts.md#");
+            assertResponse(http, "search", 200, "Enter one or more words");
+            assertResponse(http, "search?q=" + "x".repeat(201), 400, "at most 200 characters");
+        } finally {
+            server.stop();
+        }
+    }
+
+    @Test
     void searchRequiresEveryWordAndPrefersHeadings() {
         assertEquals("docs/tasks/recovery.md#lost-quorum", search(" QUORUM\u3000lost").getFirst());
         assertEquals(List.of(), search("quorum zeppelin"));
@@ -87,6 +112,12 @@ final class ManualTest {
         Document page = Jsoup.parse(ManualSearch.results(query).outerHtml());
         assertEquals(query, page.expectFirst("input").val());
         assertFalse(page.is(":has(b)"));
+    }
+
+    private static void assertResponse(LocalConnector http, String url, int status, String text)
+            throws Exception {
+        String response = http.getResponse("GET /manual/" + url + " HTTP/1.0\r\n\r\n");
+        assertTrue(response.startsWith("HTTP/1.1 " + status) && response.contains(text), response);
     }
 
     private static List<String> outline(String path) {

@@ -65,14 +65,14 @@ final class NavigationConsoleTest {
         browser.go("/" + browser.see("#manual").getDomAttribute("href"));
         browser.seeText(":target", "Audit log");
         browser.picture("help");
-        browser.click("header a");
+        browser.click("header a:first-child");
         browser.click("a[href='tasks/tls.md']");
         browser.seeText("h1", "TLS");
 
         browser.see("header input").sendKeys("lost QUORUM", Keys.ENTER);
         browser.seeText("h1", "Search");
         browser.picture("help-search");
-        browser.click("dt a");
+        browser.click("dt:first-child a");
         browser.seeText(":target", "Lost quorum");
 
         browser.go("/manual/docs/console.md#health");
