@@ -3,6 +3,7 @@ package io.waystation.webapp;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.management.plugin.cluster.OptionalPlugin;
 import io.waystation.webapp.ui.Menu;
 
 import org.jsoup.nodes.Document;
@@ -13,9 +14,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 final class ViewsTest {
+    private static final Pattern HELP = Pattern.compile("\"(\\S+\\.md[^\"]*)\"");
+
     @Test
     void theMenuHasAtMostTwelveEntries() {
         assertTrue(Views.MENU.entries().size() <= 12);
@@ -41,12 +45,33 @@ final class ViewsTest {
 
     @Test
     void everyHelpLinkLeadsToAHeadingOfTheManual() throws IOException {
-        for (Menu.Page page : Views.MENU.pages().toList()) {
-            String[] help = page.help().split("#", 2);
+        List<String> links = helpOfPluginTabs();
+        assertEquals(OptionalPlugin.values().length, links.size());
+        Views.MENU.pages().map(Menu.Page::help).forEach(links::add);
+        for (String link : links) {
+            String[] help = link.split("#", 2);
             String path = "/docs/" + help[0];
             Document html = ManualPage.render(path, Files.readString(Path.of("..", path)));
-            assertTrue(help.length == 1 || html.getElementById(help[1]) != null, page.help());
+            assertTrue(help.length == 1 || html.getElementById(help[1]) != null, link);
         }
+    }
+
+    /** Reads the sources, because the plugins are built after the console. */
+    private static List<String> helpOfPluginTabs() throws IOException {
+        List<String> links = new ArrayList<>();
+        try (Stream<Path> modules = Files.list(Path.of("../plugins"))) {
+            for (Path module : modules.toList()) {
+                try (Stream<Path> files = Files.walk(module.resolve("src"))) {
+                    for (Path tab :
+                            files.filter(file -> file.toString().endsWith("Tab.java")).toList()) {
+                        HELP.matcher(Files.readString(tab))
+                                .results()
+                                .forEach(link -> links.add(link.group(1)));
+                    }
+                }
+            }
+        }
+        return links;
     }
 
     @Test

@@ -260,6 +260,7 @@ class LayersTest {
                 usedBy(all, "webapp", "migration", "bridge")
                         .map(JavaPackage::getName)
                         .collect(Collectors.toCollection(HashSet::new));
+        // Any optional plugin may follow the documents and call other nodes.
         Stream.of("state", "rpc", "metadata")
                 .forEach(name -> used.add("io.waystation.management." + name));
         assertEquals(
