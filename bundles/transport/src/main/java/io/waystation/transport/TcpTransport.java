@@ -69,18 +69,6 @@ public final class TcpTransport
      */
     private static final int FALLBACK_DIAL_DELAY_MS = 2_000;
 
-    /**
-     * The maximum time that a starting node waits for its peers to confirm that its node id is not
-     * in use.
-     */
-    private static final long PROBE_TIMEOUT_MS = 5_000;
-
-    /**
-     * How long a starting node waits for responses from the remaining peers, after the first peer
-     * has confirmed that its node id is not in use.
-     */
-    private static final long PROBE_GRACE_MS = 250;
-
     private static final int NAME_CHARS_MAX = 120;
     private static final long CLOSE_TIMEOUT_MS = 5_000;
 
@@ -250,52 +238,9 @@ public final class TcpTransport
         }
     }
 
-    /**
-     * Checks with every reachable peer that no other process runs under this node's id. A refusal
-     * completes {@link Admission#duplicate}, even after this method has returned. Blocks for at
-     * most {@link #PROBE_TIMEOUT_MS}.
-     */
+    /** Checks that no other process runs under this node's id; see {@link PeerProbes#run}. */
     void probePeers() {
-        CompletableFuture<Void> admitted = new CompletableFuture<>();
-        CompletableFuture<?>[] probes =
-                nodes.all().stream()
-                        .filter(peer -> !peer.equals(nodes.self()))
-                        .map(peer -> probe(peer, admitted))
-                        .toArray(CompletableFuture<?>[]::new);
-        CompletableFuture.anyOf(
-                        CompletableFuture.allOf(probes),
-                        checks.admission().duplicate(),
-                        admitted.thenRunAsync(
-                                () -> {},
-                                CompletableFuture.delayedExecutor(
-                                        PROBE_GRACE_MS, TimeUnit.MILLISECONDS)))
-                .completeOnTimeout("", PROBE_TIMEOUT_MS, TimeUnit.MILLISECONDS)
-                .join();
-    }
-
-    /**
-     * Opens a probe connection, which checks whether a peer would admit this node. The returned
-     * future completes when the probe has finished, successfully or not.
-     */
-    private CompletableFuture<Void> probe(NodeId peer, CompletableFuture<Void> admitted) {
-        CompletableFuture<Void> ended = new CompletableFuture<>();
-        InetSocketAddress known = nodes.candidates(peer).getFirst();
-        Runnable call =
-                () -> {
-                    InetSocketAddress resolved =
-                            new InetSocketAddress(known.getHostString(), known.getPort());
-                    if (resolved.isUnresolved() || loop.isShuttingDown()) {
-                        ended.complete(null);
-                    } else {
-                        clientBootstrap(peer, admitted)
-                                .connect(resolved)
-                                .channel()
-                                .closeFuture()
-                                .addListener(closed -> ended.complete(null));
-                    }
-                };
-        Thread.ofVirtual().name("transport-probe-" + peer).start(call);
-        return ended;
+        new PeerProbes(nodes, checks.admission(), loop, this::clientBootstrap).run();
     }
 
     /**
