@@ -8,6 +8,7 @@ import io.waystation.wire.header.SendResponseHeader;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -88,15 +89,18 @@ final class Sender {
     /** Removes the expired messages from a batch. Returns false if none remain. */
     private boolean retain(SendBatch batch, Predicate<PendingSend> isPending) {
         List<PendingSend> expired = new ArrayList<>(0);
-        List<PendingSend> remaining = new ArrayList<>(batch.sends.size());
         for (PendingSend send : batch.sends) {
-            (isPending.test(send) ? remaining : expired).add(send);
+            if (!isPending.test(send)) {
+                expired.add(send);
+            }
         }
         if (!expired.isEmpty()) {
+            List<PendingSend> remaining = new ArrayList<>(batch.sends);
+            remaining.removeAll(new HashSet<>(expired));
             batch.sends = remaining;
             release.accept(expired);
         }
-        return !remaining.isEmpty();
+        return !batch.sends.isEmpty();
     }
 
     private void attempt(SendBatch batch, TopicRoute route) {
