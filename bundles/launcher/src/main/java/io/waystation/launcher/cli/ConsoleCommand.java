@@ -19,7 +19,6 @@ import picocli.CommandLine.Spec;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -104,10 +103,7 @@ public abstract class ConsoleCommand implements Callable<Integer> {
     }
 
     private String cell(String column, JsonNode value) {
-        if (!isShownAsTime(column)) {
-            return text(value);
-        }
-        return value.asLong() > 0 ? Instant.ofEpochMilli(value.asLong()).toString() : "-";
+        return isShownAsTime(column) ? Table.time(value, "-") : text(value);
     }
 
     private static String text(JsonNode value) {

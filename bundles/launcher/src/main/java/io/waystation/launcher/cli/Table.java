@@ -1,7 +1,11 @@
 package io.waystation.launcher.cli;
 
+import com.fasterxml.jackson.databind.JsonNode;
+
 import io.waystation.launcher.text.Terminal;
 
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,6 +37,13 @@ public final class Table {
         }
         rows.add(row);
         return this;
+    }
+
+    /** Formats an API timestamp for a cell, to the second. The API gives 0 for "never". */
+    public static String time(JsonNode epochMs, String ifZero) {
+        return epochMs.asLong() <= 0
+                ? ifZero
+                : Instant.ofEpochMilli(epochMs.asLong()).truncatedTo(ChronoUnit.SECONDS).toString();
     }
 
     /** Returns the table as text: a header line, then one line per row. */

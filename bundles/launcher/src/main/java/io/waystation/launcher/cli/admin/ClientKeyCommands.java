@@ -8,6 +8,7 @@ import io.waystation.apiclient.ApiClient;
 import io.waystation.launcher.cli.ConsoleCommand;
 import io.waystation.launcher.cli.Request;
 import io.waystation.launcher.cli.RequestCommand;
+import io.waystation.launcher.cli.Table;
 
 import org.jspecify.annotations.Nullable;
 
@@ -17,8 +18,6 @@ import picocli.CommandLine.Parameters;
 
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -30,12 +29,6 @@ final class ClientKeyCommands {
 
     private static String previousKey(String accessKey) {
         return ClientUserCommand.path(accessKey) + "/previous-key";
-    }
-
-    private static String time(JsonNode epochMs, String ifZero) {
-        return epochMs.asLong() == 0
-                ? ifZero
-                : Instant.ofEpochMilli(epochMs.asLong()).truncatedTo(ChronoUnit.SECONDS).toString();
     }
 
     private static String unknownNodes(JsonNode rotation) {
@@ -105,14 +98,14 @@ final class ClientKeyCommands {
                 String unknown = unknownNodes(rotation);
                 rows.addObject()
                         .put("accessKey", rotation.path("accessKey").asText())
-                        .put("expires", time(rotation.path("expiresAtMs"), "never"))
+                        .put("expires", Table.time(rotation.path("expiresAtMs"), "never"))
                         .put(
                                 "lastUsed",
-                                time(
+                                Table.time(
                                         rotation.path("lastUsedMs"),
                                         unknown.isEmpty() ? "" : "unknown"))
                         .put("address", rotation.at("/clients/0/address").asText())
-                        .put("observedSince", time(rotation.path("observedSinceMs"), ""))
+                        .put("observedSince", Table.time(rotation.path("observedSinceMs"), ""))
                         .put("unknownNodes", unknown);
             }
             print(
@@ -154,10 +147,10 @@ final class ClientKeyCommands {
             for (JsonNode use : rotation.path("clients")) {
                 rows.addObject()
                         .put("address", use.path("address").asText())
-                        .put("lastUsed", time(use.path("lastUsedMs"), ""));
+                        .put("lastUsed", Table.time(use.path("lastUsedMs"), ""));
             }
             print(rows, "address", "lastUsed");
-            err().println("Observed since " + time(rotation.path("observedSinceMs"), "-"));
+            err().println("Observed since " + Table.time(rotation.path("observedSinceMs"), "-"));
             if (!unknownNodes(rotation).isEmpty()) {
                 err().println(
                                 "waystation: warning: the list lacks the clients of "

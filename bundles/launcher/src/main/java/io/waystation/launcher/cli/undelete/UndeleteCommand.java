@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import io.waystation.apiclient.ApiClient;
 import io.waystation.launcher.cli.ConsoleCommand;
+import io.waystation.launcher.cli.Table;
 import io.waystation.launcher.home.StartException;
 
 import org.jspecify.annotations.Nullable;
@@ -14,8 +15,6 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 import java.io.PrintWriter;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 
@@ -84,8 +83,8 @@ public final class UndeleteCommand extends ConsoleCommand {
         if (!isJson()) {
             for (JsonNode each : deletions) {
                 ((ObjectNode) each)
-                        .put("deleted", time(each.path("deletedAtMs")))
-                        .put("expires", time(each.path("expiresAtMs")));
+                        .put("deleted", Table.time(each.path("deletedAtMs"), ""))
+                        .put("expires", Table.time(each.path("expiresAtMs"), ""));
             }
         }
         print(
@@ -117,9 +116,5 @@ public final class UndeleteCommand extends ConsoleCommand {
                                     + " put'.");
         }
         err().flush();
-    }
-
-    private static String time(JsonNode epochMs) {
-        return Instant.ofEpochMilli(epochMs.asLong()).truncatedTo(ChronoUnit.SECONDS).toString();
     }
 }
