@@ -7,6 +7,7 @@ import io.waystation.drill.cluster.SharedLinkKey;
 import io.waystation.drill.cluster.TcpRelay;
 import io.waystation.nameserver.LocalNameServer;
 import io.waystation.simulation.cluster.RawClient;
+import io.waystation.simulation.embedded.BorrowedTls;
 import io.waystation.simulation.embedded.EmbeddedNode;
 import io.waystation.simulation.embedded.NodeApi;
 import io.waystation.simulation.embedded.Partitions;

@@ -10,6 +10,7 @@ import io.waystation.drill.cluster.FreePorts;
 import io.waystation.drill.cluster.TcpRelay;
 import io.waystation.nameserver.LocalNameServer;
 import io.waystation.simulation.cluster.RawClient;
+import io.waystation.simulation.embedded.BorrowedTls;
 import io.waystation.simulation.embedded.EmbeddedNode;
 import io.waystation.simulation.embedded.NodeApi;
 import io.waystation.simulation.embedded.Partitions;
@@ -26,9 +27,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -54,7 +55,7 @@ public final class SiteNodes implements AutoCloseable {
     private final Partitions partitions = new Partitions();
     private final Map<Character, LocalNameServer> routes = new HashMap<>();
     private final Map<String, Integer> ports = new HashMap<>();
-    private final Map<String, EmbeddedNode> nodes = new TreeMap<>();
+    private final Map<String, EmbeddedNode> nodes = new ConcurrentSkipListMap<>();
     private final Map<String, NodeApi> administrators = new HashMap<>();
     private final List<TcpRelay> relays = new CopyOnWriteArrayList<>();
     private final Queue<String> log = new ConcurrentLinkedQueue<>();
@@ -131,7 +132,16 @@ public final class SiteNodes implements AutoCloseable {
     }
 
     public LocalNameServer routesOf(String name) {
-        return routes.computeIfAbsent(name.charAt(0), _ -> new LocalNameServer());
+        return routes.computeIfAbsent(
+                name.charAt(0),
+                site -> new LocalNameServer(new BorrowedTls(() -> runningAt(site))));
+    }
+
+    private Stream<EmbeddedNode> runningAt(char site) {
+        return nodes.entrySet().stream()
+                .filter(each -> each.getKey().charAt(0) == site)
+                .map(Map.Entry::getValue)
+                .filter(EmbeddedNode::isRunning);
     }
 
     public void start(String name) throws Exception {

@@ -1,6 +1,5 @@
-package io.waystation.simulation.accident;
+package io.waystation.simulation.embedded;
 
-import io.waystation.simulation.embedded.EmbeddedNode;
 import io.waystation.spi.tls.NodeTls;
 import io.waystation.spi.tls.TlsAdmin;
 import io.waystation.spi.tls.TlsFiles;
@@ -17,7 +16,7 @@ import javax.net.ssl.SSLContext;
  * Lets a site's shared name server present the certificate of one of its running nodes. It also
  * accepts plaintext, from nodes that have yet to join.
  */
-record BorrowedTls(Supplier<Stream<EmbeddedNode>> running) implements NodeTls {
+public record BorrowedTls(Supplier<Stream<EmbeddedNode>> running) implements NodeTls {
     private NodeTls lender() {
         return running.get()
                 .flatMap(node -> node.service(NodeTransport.class).stream())
