@@ -121,6 +121,7 @@
     <micrometer.version>1.18.1</micrometer.version>
     <jsonschema-generator.version>4.38.0</jsonschema-generator.version>
     <awaitility.version>4.3.0</awaitility.version>
+    <reference.activemq.version>6.3.3</reference.activemq.version>
     <awssdk.version>2.59.7</awssdk.version>
     <tink.version>1.24.0</tink.version>
     <bouncycastle.version>1.87</bouncycastle.version>

@@ -15,6 +15,11 @@
   <dependencies>
     <dependency>
       <groupId>io.waystation</groupId>
+      <artifactId>waystation-jms</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.waystation</groupId>
       <artifactId>waystation-management</artifactId>
       <version>${project.version}</version>
       <scope>provided</scope>

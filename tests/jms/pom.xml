@@ -14,7 +14,6 @@
   <description>The JMS specification, failover and the packaged jars, on real nodes; never shipped</description>
   <properties>
     <reference.artemis.version>2.57.0</reference.artemis.version>
-    <reference.activemq.version>6.3.3</reference.activemq.version>
   </properties>
   <dependencies>
     <!-- Builds the installed tree first. Through the harness, so that Maven starts the longer system tests before these. -->
@@ -84,6 +83,19 @@
       <groupId>org.apache.activemq</groupId>
       <artifactId>activemq-broker</artifactId>
       <version>${reference.activemq.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <!-- For the tests and the benchmark of the bridge. -->
+    <dependency>
+      <groupId>org.apache.activemq</groupId>
+      <artifactId>activemq-kahadb-store</artifactId>
+      <version>${reference.activemq.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.artemis</groupId>
+      <artifactId>artemis-jms-server</artifactId>
+      <version>${reference.artemis.version}</version>
       <scope>test</scope>
     </dependency>
     <!-- For PackagedJarsTest. It comes last, so that the 2.0 API hides it from the other tests. -->

@@ -163,17 +163,23 @@ public final class Admin {
      * JMS home group). Waystation only.
      */
     public JmsFields jms(JmsCommand command, JmsFields arguments) {
+        RemotingCommand request =
+                JmsOperation.MANAGE.request(arguments.with(JmsField.NAME, command.name()));
+        return invoke(jmsMaster(), request, response -> JmsFields.decode(response.bodyBytes()));
+    }
+
+    /**
+     * Returns the address of the JMS home group's master.
+     *
+     * @throws WaystationException if the name servers list none
+     */
+    public String jmsMaster() {
         Collection<String> masters =
                 await(core.routes().refresh(JmsProtocol.HOME_TOPIC)).masters().values();
         if (masters.size() != 1) {
             throw new WaystationException(Failure.UNAVAILABLE, "The JMS home group has no master");
         }
-        RemotingCommand request =
-                JmsOperation.MANAGE.request(arguments.with(JmsField.NAME, command.name()));
-        return invoke(
-                masters.iterator().next(),
-                request,
-                response -> JmsFields.decode(response.bodyBytes()));
+        return masters.iterator().next();
     }
 
     /**

@@ -26,6 +26,7 @@ import io.waystation.launcher.cli.admin.UpgradeCommand;
 import io.waystation.launcher.cli.admin.VoterCommand;
 import io.waystation.launcher.cli.alarm.AlarmCommand;
 import io.waystation.launcher.cli.backup.BackupCommand;
+import io.waystation.launcher.cli.bridge.BridgeCommand;
 import io.waystation.launcher.cli.node.DrillCommand;
 import io.waystation.launcher.cli.node.LocalClusterCommand;
 import io.waystation.launcher.cli.node.RunCommand;
@@ -77,6 +78,7 @@ import java.util.Optional;
             GroupCommand.class,
             MessageCommand.class,
             JmsCommands.class,
+            BridgeCommand.class,
             BrokerGroupCommand.class,
             ConfigCommand.class,
             SettingsCommand.class,

@@ -1,13 +1,80 @@
 package io.waystation.bridge;
 
+import io.waystation.bridge.config.Definitions;
+import io.waystation.bridge.run.BridgeMonitor;
+import io.waystation.bridge.run.ClusterBridges;
+import io.waystation.bridge.run.HomeMaster;
+import io.waystation.bridge.run.LocalBridges;
+import io.waystation.bridge.run.VendorClients;
+import io.waystation.controller.KeyValues;
+import io.waystation.management.connect.Cluster;
+import io.waystation.management.feature.LocalNode;
 import io.waystation.management.feature.ManagementFeature;
+import io.waystation.management.feature.NodeServices;
+import io.waystation.management.plugin.cluster.NodePlugins;
+import io.waystation.management.plugin.cluster.OptionalPlugin;
+import io.waystation.management.plugin.cluster.SharedJars;
+import io.waystation.management.rpc.NodeCalls;
+import io.waystation.management.state.KeyValueCache;
+import io.waystation.spi.GroupName;
+import io.waystation.spi.management.PluginMonitor;
+import io.waystation.spi.site.DisasterRecovery;
+import io.waystation.spi.site.SiteConfigurations;
+import io.waystation.spi.text.Text;
+import io.waystation.spi.topology.ClusterTopology;
+
+import org.osgi.framework.BundleContext;
 
 import java.util.List;
+import java.util.Optional;
 
 /** The routes and background work of the JMS bridge. */
 public final class BridgeFeature implements ManagementFeature {
     @Override
     public List<Class<?>> endpoints() {
-        return List.of();
+        return List.of(Bridges.class, RemoteBrokers.class);
+    }
+
+    @Override
+    public void start(NodeServices node) {
+        String self = node.get(LocalNode.class).id();
+        KeyValueCache store = node.get(KeyValueCache.class);
+        SharedJars jars =
+                node.add(node.get(NodePlugins.class).jarsOf(OptionalPlugin.MIGRATION_JMS));
+        HomeMaster home = new HomeMaster(node.get(Cluster.class), () -> isMirror(node));
+        node.onStop(home::close);
+
+        LocalBridges local = new LocalBridges(self, store, home, new VendorClients(jars));
+        node.onStop(local::close);
+        ClusterBridges cluster =
+                node.add(new ClusterBridges(store, node.get(NodeCalls.class), home, local));
+        cluster.serveOn(node);
+        local.start();
+
+        BridgeMonitor monitor = new BridgeMonitor(self, cluster::statuses);
+        node.onStop(monitor::close);
+        node.alarms(monitor::alarms);
+        monitor.metrics().forEach(each -> node.publish(PluginMonitor.class, each));
+        monitor.start();
+    }
+
+    @Override
+    public List<Text> removalObstacles(KeyValues documents) {
+        return Definitions.in(documents).bridges().isEmpty()
+                ? List.of()
+                : List.of(Text.of("BRIDGE_REMAINS", "Delete the bridges first"));
+    }
+
+    private static boolean isMirror(NodeServices node) {
+        BundleContext container = node.get(BundleContext.class);
+        String site = node.get(SiteConfigurations.class).current().site();
+        GroupName home = node.get(ClusterTopology.class).current().jmsHome();
+        return !site.isEmpty()
+                && Optional.ofNullable(container.getServiceReference(DisasterRecovery.class))
+                        .map(container::getService)
+                        .map(DisasterRecovery::lastStatus)
+                        .orElse(List.of())
+                        .stream()
+                        .anyMatch(link -> link.group().equals(home) && link.mirror().equals(site));
     }
 }

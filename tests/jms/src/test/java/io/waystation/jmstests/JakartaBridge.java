@@ -12,9 +12,9 @@ import java.util.stream.Stream;
  * Presents a {@code jakarta.jms} provider to the {@code javax.jms} tests. Each JMS object that
  * crosses the boundary, in either direction, is wrapped in a proxy with the other API's interfaces.
  */
-record JakartaBridge(Object target) implements InvocationHandler {
+public record JakartaBridge(Object target) implements InvocationHandler {
     /** Returns the value as the other API sees it. Values of other types are unchanged. */
-    static Object convert(Object value) {
+    public static Object convert(Object value) {
         if (value == null) {
             return null;
         }

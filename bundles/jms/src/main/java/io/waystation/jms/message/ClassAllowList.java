@@ -79,7 +79,8 @@ public final class ClassAllowList {
         }
     }
 
-    private boolean allows(String name) {
+    /** Returns whether the class with this name, which is not an array, is allowed. */
+    public boolean allows(String name) {
         return names.contains("*")
                 || names.contains(name)
                 || JDK_TYPES.matcher(name).matches()

@@ -18,6 +18,7 @@ import io.waystation.wire.Credentials;
 import io.waystation.wire.ResponseCode;
 import io.waystation.wire.body.SubscriptionGroupConfig;
 import io.waystation.wire.body.TopicConfig;
+import io.waystation.wire.net.RemotingOptions;
 import io.waystation.wire.net.TlsOptions;
 
 import org.jspecify.annotations.Nullable;
@@ -102,6 +103,16 @@ public final class Cluster implements AutoCloseable {
     /** Returns the TLS service that this node uses for its connections. */
     public NodeTls tls() {
         return tls;
+    }
+
+    /** Returns the TLS options and credentials for a connection of one's own to a broker. */
+    public RemotingOptions remotingOptions() {
+        return new RemotingOptions().tls(clientTls()).credentials(keys);
+    }
+
+    private TlsOptions clientTls() {
+        return TlsOptions.dynamic(
+                tls::isEnabled, tls::isEnforced, () -> certificates.clientContext(tls));
     }
 
     public Admin admin() {
@@ -215,11 +226,7 @@ public final class Cluster implements AutoCloseable {
             current =
                     Waystation.connect(
                             ClientOptions.of(list)
-                                    .tls(
-                                            TlsOptions.dynamic(
-                                                    tls::isEnabled,
-                                                    tls::isEnforced,
-                                                    () -> certificates.clientContext(tls)))
+                                    .tls(clientTls())
                                     .credentials(keys)
                                     .callTimeoutMs(CALL_MS_MAX)
                                     .connectTimeoutMs(CALL_MS_MAX)

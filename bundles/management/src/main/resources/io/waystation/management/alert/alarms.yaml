@@ -868,6 +868,32 @@
   page: broker-groups/details?name={group}
   manual: reference/scrub.md
 
+- name: BRIDGE_DOWN
+  severity: error
+  scope: node
+  condition: a bridge to another JMS broker has been failed, blocked or not running for 15 seconds
+  en:
+    title: JMS bridge down
+    remedy: Correct the cause. The bridge continues automatically.
+  zh:
+    title: JMS 桥接中断
+    remedy: 请排除原因，桥接会自动继续。
+  page: bridges
+  manual: tasks/migrate-jms.md#monitoring
+
+- name: BRIDGE_SET_ASIDE
+  severity: warning
+  scope: node
+  condition: a bridge to another JMS broker has set aside a message that it could not move
+  en:
+    title: JMS bridge set messages aside
+    remedy: Correct the cause and retry the messages, or purge them.
+  zh:
+    title: JMS 桥接搁置了消息
+    remedy: 请排除原因后重试这些消息，或将其清除。
+  page: bridges
+  manual: tasks/migrate-jms.md#messages-that-are-set-aside
+
 - name: JMS_BRIDGE_BROKEN
   severity: warning
   scope: replica

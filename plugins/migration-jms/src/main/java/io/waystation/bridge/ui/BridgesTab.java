@@ -15,6 +15,6 @@ public final class BridgesTab implements PluginTab {
 
     @Override
     public Menu.Page page() {
-        return Menu.tab(BridgesView.class, "bridges.title", "tasks/plugins.md");
+        return Menu.tab(BridgesView.class, "bridges.title", "tasks/migrate-jms.md");
     }
 }

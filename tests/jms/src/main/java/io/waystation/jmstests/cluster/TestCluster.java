@@ -1,5 +1,6 @@
 package io.waystation.jmstests.cluster;
 
+import io.waystation.apiclient.ApiClient;
 import io.waystation.drill.cluster.ClusterPlan;
 import io.waystation.drill.cluster.LocalCluster;
 import io.waystation.drill.cluster.ReplicaStatus;
@@ -98,7 +99,7 @@ public final class TestCluster implements AutoCloseable {
 
     /** Creates the console account that {@link #command} uses. */
     public void createAdministrator() throws IOException, InterruptedException {
-        Path codeFile = directory.resolve("n1/data/setup-code");
+        Path codeFile = firstHome().resolve("data/setup-code");
         // Wait for the console to write the setup code; it starts only after the broker is ready.
         // The test's timeout bounds this wait.
         while (!Files.exists(codeFile)) {
@@ -121,8 +122,17 @@ public final class TestCluster implements AutoCloseable {
         }
     }
 
+    /** Signs in to a node's HTTP API as the administrator. */
+    public ApiClient api(String node) {
+        return ApiClient.of(nodes.consoleUrl(node).orElseThrow(), "admin", password, TIMEOUT);
+    }
+
+    private Path firstHome() {
+        return nodes.home(nodes.plan().nodeNames().getFirst());
+    }
+
     private String consoleUrl() throws IOException {
-        return Files.readString(directory.resolve("n1/log/output.log"))
+        return Files.readString(firstHome().resolve("log/output.log"))
                 .replaceFirst("(?s).*READY [^\\n]*console=(\\S+).*", "$1");
     }
 

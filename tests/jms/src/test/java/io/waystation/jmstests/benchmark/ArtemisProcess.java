@@ -29,6 +29,8 @@ final class ArtemisProcess implements AutoCloseable {
                                 // Artemis pages beyond half its heap, and selectors then miss
                                 // messages.
                                 "-Xmx4g",
+                                // It cannot compact its journal without this.
+                                "--sun-misc-unsafe-memory-access=allow",
                                 "-cp",
                                 System.getProperty("java.class.path"),
                                 ArtemisProcess.class.getName(),
@@ -59,6 +61,10 @@ final class ArtemisProcess implements AutoCloseable {
 
     ConnectionFactory factory() {
         return new ActiveMQJMSConnectionFactory(url);
+    }
+
+    String url() {
+        return url;
     }
 
     long pid() {

@@ -190,7 +190,7 @@ class LayersTest {
                     .whereLayer(MIGRATION)
                     .mayOnlyAccessLayers(SPI, WIRE, CLIENT, CONTROLLER, MANAGEMENT, WEBAPP)
                     .whereLayer(BRIDGE)
-                    .mayOnlyAccessLayers(SPI, WIRE, CLIENT, CONTROLLER, MANAGEMENT, WEBAPP)
+                    .mayOnlyAccessLayers(SPI, WIRE, CLIENT, JMS, CONTROLLER, MANAGEMENT, WEBAPP)
                     .whereLayer(API_CLIENT)
                     .mayOnlyAccessLayers(SPI, WIRE)
                     .whereLayer(DRILL)
@@ -281,6 +281,8 @@ class LayersTest {
                 usedBy(all, "migration", "bridge")
                         .filter(each -> each.getName().startsWith("io.waystation."))
                         .filter(each -> !each.isAnnotatedWith(EXPORT))
+                        // The bridge embeds ClassAllowList.
+                        .filter(each -> !each.getName().equals("io.waystation.jms.message"))
                         .map(JavaPackage::getName)
                         .distinct()
                         .toList());

@@ -12,6 +12,7 @@ import io.waystation.wire.jms.JmsError;
 import io.waystation.wire.jms.JmsField;
 import io.waystation.wire.jms.JmsFields;
 import io.waystation.wire.jms.JmsProtocol;
+import io.waystation.wire.jms.ReplyAliases;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -187,9 +188,11 @@ final class Publisher {
 
     private Plan plan(JmsFields envelope, int bytes, long connection, String clientId) {
         JmsAddress address = envelope.get(JmsField.DESTINATION);
+        JmsAddress queue = ReplyAliases.queueOf(address);
 
         List<Subscription> targets = new ArrayList<>(1);
-        Destination destination = store.catalog().use(address);
+        Destination destination =
+                queue == null ? store.catalog().use(address) : store.catalog().get(queue);
         for (Subscription subscription : store.catalog().sources().recipients(destination)) {
             if (subscription.spec().accepts(envelope, connection, clientId)) {
                 targets.add(subscription);

@@ -1,0 +1,142 @@
+package io.waystation.bridge.run;
+
+import io.waystation.bridge.config.Bridge;
+import io.waystation.bridge.config.Definitions;
+import io.waystation.bridge.run.BridgeStatus.State;
+import io.waystation.management.ManagementException;
+import io.waystation.management.feature.NodeServices;
+import io.waystation.management.rpc.NodeCall;
+import io.waystation.management.rpc.NodeCalls;
+import io.waystation.management.state.KeyValueCache;
+import io.waystation.spi.text.Text;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/**
+ * Reaches the bridges from any node, through the master of the JMS home group. Thread-safe; methods
+ * block.
+ */
+public final class ClusterBridges {
+    private static final NodeCall<String, Statuses> STATUS =
+            new NodeCall<>("bridge.status", String.class, Statuses.class, Duration.ofSeconds(5))
+                    .readOnly();
+    private static final NodeCall<String, String> TEST =
+            new NodeCall<>("bridge.test", String.class, String.class);
+    private static final NodeCall<Deletion, String> DELETE =
+            new NodeCall<>("bridge.delete", Deletion.class, String.class, Duration.ofSeconds(50));
+    private static final long SETTLE_NS_MAX = TimeUnit.SECONDS.toNanos(25);
+    private static final long POLL_MS = 100;
+
+    record Statuses(List<BridgeStatus> list) {}
+
+    record Deletion(String name, boolean force) {}
+
+    private final KeyValueCache store;
+    private final NodeCalls calls;
+    private final HomeMaster home;
+    private final LocalBridges local;
+
+    public ClusterBridges(
+            KeyValueCache store, NodeCalls calls, HomeMaster home, LocalBridges local) {
+        this.store = store;
+        this.calls = calls;
+        this.home = home;
+        this.local = local;
+    }
+
+    /** Serves the calls of the other nodes until the plugin stops. */
+    public void serveOn(NodeServices node) {
+        node.serve(STATUS, _ -> new Statuses(local.statuses()));
+        node.serve(TEST, local::test);
+        node.serve(
+                DELETE,
+                deletion -> {
+                    local.delete(deletion.name, deletion.force);
+                    return "";
+                });
+    }
+
+    /** Returns the state of every bridge. */
+    public List<BridgeStatus> statuses() {
+        List<Bridge> bridges = Definitions.in(store).bridges();
+        if (bridges.isEmpty() || home.isAtOtherSite()) {
+            return bridges.stream()
+                    .map(each -> BridgeStatus.unmeasured(each, State.STANDBY, Text.EMPTY))
+                    .toList();
+        }
+        try {
+            Map<Bridge, BridgeStatus> reported =
+                    calls.call(home.find().node(), STATUS, "").list.stream()
+                            .collect(Collectors.toMap(BridgeStatus::bridge, each -> each));
+            return bridges.stream()
+                    .map(
+                            each ->
+                                    reported.getOrDefault(
+                                            each,
+                                            BridgeStatus.unmeasured(
+                                                    each, State.STARTING, Text.EMPTY)))
+                    .toList();
+        } catch (ManagementException e) {
+            Text problem =
+                    Text.of(
+                            "BRIDGE_NO_REPORT",
+                            "The master of the JMS home group does not report on the bridges. Check"
+                                    + " that it runs the plugin migration-jms: {0}",
+                            e.text());
+            return bridges.stream()
+                    .map(each -> BridgeStatus.unmeasured(each, State.UNKNOWN, problem))
+                    .toList();
+        }
+    }
+
+    /**
+     * Returns a bridge's state once its latest change has succeeded or failed, or after 25 seconds.
+     */
+    public BridgeStatus settled(String name) {
+        long startNs = System.nanoTime();
+        while (true) {
+            Bridge bridge = Definitions.in(store).bridge(name);
+            BridgeStatus status =
+                    statuses().stream()
+                            .filter(each -> each.bridge().equals(bridge))
+                            .findFirst()
+                            .orElse(BridgeStatus.unmeasured(bridge, State.STARTING, Text.EMPTY));
+            if (status.state() != State.STARTING || System.nanoTime() - startNs > SETTLE_NS_MAX) {
+                return status;
+            }
+            try {
+                Thread.sleep(POLL_MS);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                return status;
+            }
+        }
+    }
+
+    /**
+     * Connects to a remote broker from the node that runs the bridges, and returns its client's
+     * name.
+     */
+    public String test(String broker) {
+        return home.isAtOtherSite()
+                ? local.test(broker)
+                : calls.call(home.find().node(), TEST, broker);
+    }
+
+    /**
+     * Deletes a bridge. At a mirror it deletes only the definition, because the state is the
+     * primary's.
+     */
+    public void delete(String name, boolean force) {
+        if (home.isAtOtherSite()) {
+            Definitions.change(store, all -> all.withoutBridge(all.bridge(name).name()));
+        } else {
+            String unused = calls.call(home.find().node(), DELETE, new Deletion(name, force));
+            store.refreshIfPossible();
+        }
+    }
+}

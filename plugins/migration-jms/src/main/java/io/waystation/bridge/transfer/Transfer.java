@@ -1,0 +1,287 @@
+package io.waystation.bridge.transfer;
+
+import io.waystation.bridge.config.Bridge;
+import io.waystation.bridge.home.HomeLink;
+import io.waystation.bridge.home.StateQueue;
+import io.waystation.bridge.home.StateRecord;
+import io.waystation.bridge.vendor.MessageConversion;
+import io.waystation.spi.text.Text;
+import io.waystation.wire.jms.JmsError;
+import io.waystation.wire.jms.JmsField;
+import io.waystation.wire.jms.JmsFields;
+
+import org.jspecify.annotations.Nullable;
+
+import java.time.Duration;
+import java.util.Enumeration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+
+import javax.jms.Connection;
+import javax.jms.Destination;
+import javax.jms.JMSException;
+import javax.jms.MessageConsumer;
+import javax.jms.Queue;
+import javax.jms.QueueBrowser;
+import javax.jms.Session;
+import javax.jms.Topic;
+
+/** The lanes of a bridge on one pair of connections, and what they share. Thread-safe. */
+public final class Transfer implements AutoCloseable {
+    /** JMS can measure a queue only by downloading its messages, so the count is limited. */
+    private static final int BROWSED_MAX = 1_000;
+
+    private static final long BROWSE_NS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
+    private static final String SLOT_TYPE = "slot";
+
+    final Bridge bridge;
+    final HomeLink home;
+    final StateQueue state;
+    final ReturnAddresses returnAddresses;
+    final Receipts receipts;
+    final OpenRequests requests;
+    final MessageConversion conversion;
+    final History history;
+    final AtomicLong moved;
+
+    private final HomeSide side;
+    private final Connection remote;
+    private final Map<Lane, Thread> lanes = new ConcurrentHashMap<>();
+    private final Map<Integer, Queue> slots = new ConcurrentHashMap<>();
+    private final CountDownLatch ended = new CountDownLatch(1);
+    private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
+    private long movedAtMeasurement;
+
+    /** Prepares a transfer. The caller closes both connections after it. */
+    public Transfer(
+            HomeSide side, Connection remote, MessageConversion conversion, History history) {
+        this.side = side;
+        this.remote = remote;
+        this.conversion = conversion;
+        this.history = history;
+        moved = history.moved;
+        bridge = side.bridge;
+        home = side.link;
+        state = side.state;
+        returnAddresses = side.returnAddresses;
+        receipts = new Receipts(state);
+        requests = new OpenRequests(state::delete);
+    }
+
+    /** Starts the lanes. */
+    public void start() throws JMSException {
+        // The remote broker refuses the id while a predecessor holds messages, which keeps the
+        // order.
+        remote.setClientID(bridge.clientId());
+        remote.setExceptionListener(this::fail);
+        remote.start();
+        home.onClose(() -> fail(JmsError.RECONNECT.exception("the connection was closed")));
+        state.inherited(OpenRequests.TYPE).forEach(requests::add);
+        for (StateRecord slot : state.inherited(SLOT_TYPE)) {
+            openSlot(Integer.parseInt(slot.values().getFirst()));
+        }
+        run(
+                new OutboundLane(
+                        this,
+                        Lane.Source.REPLIES,
+                        session(),
+                        new JmsFields().with(JmsField.DESTINATION, returnAddresses.queue())));
+        if (!bridge.paused()) {
+            run(
+                    bridge.movesInbound()
+                            ? inbound()
+                            : new OutboundLane(
+                                    this,
+                                    Lane.Source.DESTINATION,
+                                    session(),
+                                    side.sourceConsumer()));
+            if (bridge.retries() > 0) {
+                run(retrying());
+            }
+        }
+    }
+
+    private Lane inbound() throws JMSException {
+        Session session = session();
+        Destination source = remoteDestination(session);
+        MessageConsumer consumer =
+                bridge.movesTopic()
+                        ? session.createDurableSubscriber((Topic) source, bridge.clientId())
+                        : session.createConsumer(source);
+        return new InboundLane(this, Lane.Source.DESTINATION, session, consumer, 0);
+    }
+
+    private Lane retrying() throws JMSException {
+        Session session = session();
+        String selector = Marks.dueForRetry(bridge);
+        if (!bridge.movesInbound()) {
+            return new OutboundLane(
+                    this,
+                    Lane.Source.ASIDE,
+                    session,
+                    new JmsFields()
+                            .with(JmsField.DESTINATION, side.aside)
+                            .with(JmsField.SELECTOR, selector));
+        }
+        MessageConsumer consumer =
+                session.createConsumer(session.createQueue(bridge.asideQueue()), selector);
+        side.deleteRetriedNotices();
+        return new InboundLane(this, Lane.Source.ASIDE, session, consumer, 0);
+    }
+
+    /** Returns the remote queue of a slot, which this and all later transfers then consume. */
+    Queue listenTo(int slot) throws JMSException {
+        Queue queue = slots.get(slot);
+        if (queue == null) {
+            queue = openSlot(slot);
+            state.store(List.of(StateRecord.of(SLOT_TYPE, List.of(Integer.toString(slot)))));
+        }
+        return queue;
+    }
+
+    private Queue openSlot(int slot) throws JMSException {
+        Session session = session();
+        boolean isInUse = false;
+        try {
+            Queue queue = session.createQueue(bridge.ownQueue("replies." + slot));
+            MessageConsumer consumer = session.createConsumer(queue);
+            isInUse = slots.putIfAbsent(slot, queue) == null;
+            if (isInUse) {
+                run(new InboundLane(this, Lane.Source.REPLIES, session, consumer, slot));
+            }
+            return queue;
+        } finally {
+            if (!isInUse) {
+                session.close();
+            }
+        }
+    }
+
+    void expectReplies(List<StateRecord> sent) {
+        if (!sent.isEmpty()) {
+            state.store(sent);
+            sent.forEach(requests::add);
+        }
+    }
+
+    Destination remoteDestination(Session session) throws JMSException {
+        return bridge.movesTopic()
+                ? session.createTopic(bridge.remoteDestination())
+                : session.createQueue(bridge.remoteDestination());
+    }
+
+    /** Throws or blocks if the remote connection is broken. */
+    public void checkConnection() throws JMSException {
+        session().close();
+    }
+
+    /**
+     * Returns a lower bound of the messages that wait for an inbound bridge, or -1 if it is
+     * unknown. One thread calls it.
+     */
+    public long remoteBacklog() {
+        long held =
+                lanes.keySet().stream()
+                        .mapToLong(
+                                each ->
+                                        each instanceof InboundLane lane && !lane.movesReplies()
+                                                ? lane.held()
+                                                : 0)
+                        .sum();
+        if (bridge.movesTopic()) {
+            // A subscription cannot be browsed, but it is empty if its consumer gets nothing.
+            boolean isIdle = !bridge.paused() && movedAtMeasurement == moved.get();
+            movedAtMeasurement = moved.get();
+            return held > 0 || isIdle ? held : -1;
+        }
+        try (Session session = remote.createSession(false, Session.AUTO_ACKNOWLEDGE);
+                QueueBrowser browser = session.createBrowser((Queue) remoteDestination(session))) {
+            Enumeration<?> messages = browser.getEnumeration();
+            long startNs = System.nanoTime();
+            int count = 0;
+            while (count < BROWSED_MAX
+                    && (count == 0 || System.nanoTime() - startNs < BROWSE_NS_MAX)
+                    && messages.hasMoreElements()) {
+                messages.nextElement();
+                count++;
+            }
+            return Math.max(held, count);
+        } catch (JMSException | RuntimeException notBrowsable) {
+            return -1;
+        }
+    }
+
+    /** Returns why a lane does not move; empty if all do. */
+    public Text obstacle() {
+        return lanes.keySet().stream()
+                .map(Lane::obstacle)
+                .filter(each -> !each.isEmpty())
+                .findFirst()
+                .orElse(Text.EMPTY);
+    }
+
+    /** Waits for the transfer to fail, and returns the cause if it has. */
+    public Optional<Throwable> awaitFailure(Duration timeout) throws InterruptedException {
+        boolean unused = ended.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        return Optional.ofNullable(failure.get());
+    }
+
+    /** Lets a lane wait, and throws once the transfer has ended. */
+    void pause(long ms) throws InterruptedException {
+        if (ended.await(ms, TimeUnit.MILLISECONDS)) {
+            throw new InterruptedException("The transfer has ended");
+        }
+    }
+
+    private Session session() throws JMSException {
+        return remote.createSession(true, Session.SESSION_TRANSACTED);
+    }
+
+    private void run(Lane lane) {
+        Runnable loop =
+                () -> {
+                    try {
+                        while (ended.getCount() > 0) {
+                            lane.moveBatch();
+                            lane.report(Text.EMPTY);
+                        }
+                    } catch (Exception | Error e) {
+                        // Nothing that a vendor's code throws may end the node.
+                        fail(e);
+                    }
+                };
+        lanes.put(
+                lane,
+                Thread.ofPlatform()
+                        .daemon()
+                        .name("bridge-" + bridge.name() + "-" + lanes.size())
+                        .start(loop));
+    }
+
+    private void fail(Throwable cause) {
+        failure.compareAndSet(null, cause);
+        ended.countDown();
+    }
+
+    /** Lets the lanes finish their batches, so that an orderly stop repeats no message. */
+    @Override
+    public void close() {
+        ended.countDown();
+        long deadlineNs = System.nanoTime() + STOP_TIMEOUT.toNanos();
+        try {
+            for (Thread thread : lanes.values()) {
+                thread.join(Duration.ofNanos(deadlineNs - System.nanoTime()));
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        lanes.values().forEach(Thread::interrupt);
+    }
+}

@@ -1,0 +1,76 @@
+package io.waystation.jmstests.bridge;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+import io.waystation.drill.cluster.ClusterPlan;
+import io.waystation.jms.WaystationConnectionFactory;
+import io.waystation.jmstests.cluster.TestCluster;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.TestInstance;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.EnumMap;
+import java.util.Map;
+
+import javax.jms.ConnectionFactory;
+import javax.jms.JMSException;
+
+/** A cluster with TLS, access control and the plugin, and the brokers of both vendors. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+abstract class BridgeFixture {
+    final Map<Vendor, VendorProcess> brokers = new EnumMap<>(Vendor.class);
+    TestCluster cluster;
+    BridgeAdmin admin;
+
+    private ConnectionFactory factory;
+
+    final void start(int nodes, String strategy, Path directory) throws Exception {
+        cluster =
+                new TestCluster(
+                        new ClusterPlan(
+                                nodes,
+                                1,
+                                strategy,
+                                Map.of("tls.mode", "enforcing", "console.tls", "false")));
+        cluster.createAdministrator();
+        admin = new BridgeAdmin(cluster.api("n1"));
+        JsonNode keys =
+                admin.api()
+                        .post(
+                                "/client-users",
+                                Map.of(
+                                        "accessKey",
+                                        "shop",
+                                        "topics",
+                                        Map.of("activemq-*", "PUB|SUB", "artemis-*", "PUB|SUB")));
+        cluster.command("client-user", "access-control", "on");
+        Path authority =
+                Files.writeString(
+                        directory.resolve("ca.pem"), cluster.commandOn("n1", "tls", "ca"));
+        factory =
+                new WaystationConnectionFactory(
+                        cluster.url() + "?allowedClasses=*&trustStore=" + authority,
+                        "shop",
+                        keys.findValue("secretKey").asText());
+        admin.install();
+        for (Vendor vendor : Vendor.values()) {
+            brokers.put(vendor, new VendorProcess(vendor));
+            admin.register(brokers.get(vendor));
+        }
+    }
+
+    /** Connects to Waystation as a user who has permissions only on the bridged destinations. */
+    final Application connect() throws JMSException {
+        return new Application(factory.createConnection());
+    }
+
+    @AfterAll
+    final void stop() {
+        brokers.values().forEach(VendorProcess::close);
+        if (cluster != null) {
+            cluster.close();
+        }
+    }
+}

@@ -1,0 +1,72 @@
+package io.waystation.jmstests.bridge;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.waystation.apiclient.ApiException;
+import io.waystation.drill.cluster.ClusterPlan;
+import io.waystation.drill.cluster.SiteLayout;
+import io.waystation.jms.WaystationConnectionFactory;
+import io.waystation.jmstests.cluster.TestCluster;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+import java.util.Map;
+import java.util.Objects;
+
+/** Tests a bridge that is defined at both sites of a disaster-recovery link. */
+@Tag("full")
+@Tag("migration")
+final class BridgeSitesTest {
+    @Test
+    void theMirrorStandsByAndContinuesWithThePrimarysState() throws Exception {
+        try (TestCluster sites =
+                        new TestCluster(
+                                new ClusterPlan(
+                                        1, 1, ClusterPlan.SINGLE, Map.of(), SiteLayout.TWO));
+                VendorProcess broker = new VendorProcess(Vendor.ACTIVEMQ);
+                Application theirs = broker.connect();
+                Application ours =
+                        new Application(
+                                new WaystationConnectionFactory(sites.url()).createConnection())) {
+            sites.createAdministrator();
+
+            try (BridgeAdmin primary = new BridgeAdmin(sites.api("a1"))) {
+                primary.install();
+                primary.register(broker);
+                primary.limit("orders", 7);
+                theirs.sendNumbers("orders", 0, 100);
+                primary.create("orders", "activemq", "INBOUND", Map.of());
+                primary.await("orders", "state", "BLOCKED");
+
+                try (BridgeAdmin mirror = signIn(sites, "b1")) {
+                    mirror.install();
+                    mirror.register(broker);
+                    assertEquals(
+                            "STANDBY",
+                            mirror.create("orders", "activemq", "INBOUND", Map.of())
+                                    .path("state")
+                                    .asText());
+                    sites.commandOn("a1", "dr", "switchover", "--to=b", "--yes");
+                    primary.await("orders", "state", "STANDBY");
+                    mirror.await("orders", "state", "BLOCKED");
+                    mirror.limit("orders", 0);
+                    ours.expectNumbers("orders", 0, 100);
+                }
+            }
+        }
+    }
+
+    /** Only a sign-in shows that the account has crossed the link. */
+    private static BridgeAdmin signIn(TestCluster sites, String node) {
+        return BridgeAdmin.await(
+                () -> {
+                    try {
+                        return new BridgeAdmin(sites.api(node));
+                    } catch (ApiException unknownAccount) {
+                        return null;
+                    }
+                },
+                Objects::nonNull);
+    }
+}
