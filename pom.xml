@@ -37,6 +37,7 @@
     <module>bundles/ra</module>
     <module>bundles/controller</module>
     <module>bundles/api-client</module>
+    <module>bundles/importer</module>
     <module>bundles/drill</module>
     <module>bundles/launcher</module>
     <module>bundles/backup-libraries</module>

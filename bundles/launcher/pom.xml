@@ -27,6 +27,11 @@
     </dependency>
     <dependency>
       <groupId>io.waystation</groupId>
+      <artifactId>waystation-importer</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.waystation</groupId>
       <artifactId>waystation-drill</artifactId>
       <version>${project.version}</version>
     </dependency>

@@ -15,6 +15,12 @@
   <dependencies>
     <dependency>
       <groupId>io.waystation</groupId>
+      <artifactId>waystation-importer</artifactId>
+      <version>${project.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.waystation</groupId>
       <artifactId>waystation-management</artifactId>
       <version>${project.version}</version>
       <scope>provided</scope>

@@ -111,6 +111,7 @@
       <includes>
         <include>io.waystation:waystation-launcher</include>
         <include>io.waystation:waystation-api-client</include>
+        <include>io.waystation:waystation-importer</include>
         <include>io.waystation:waystation-client</include>
         <include>io.waystation:waystation-drill</include>
         <include>io.waystation:waystation-wire</include>

@@ -53,4 +53,51 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- The 4.9 server that the migration tests start. Its other libraries are the client's. -->
+      <id>full</id>
+      <activation>
+        <property>
+          <name>suite</name>
+          <value>migration</value>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>server</id>
+                <phase>generate-resources</phase>
+                <goals>
+                  <goal>copy</goal>
+                </goals>
+                <configuration>
+                  <outputDirectory>${project.build.directory}/server</outputDirectory>
+                  <artifactItems>
+                    <artifactItem><groupId>org.apache.rocketmq</groupId><artifactId>rocketmq-acl</artifactId><version>4.9.7</version></artifactItem>
+                    <artifactItem><groupId>org.apache.rocketmq</groupId><artifactId>rocketmq-broker</artifactId><version>4.9.7</version></artifactItem>
+                    <artifactItem><groupId>org.apache.rocketmq</groupId><artifactId>rocketmq-client</artifactId><version>4.9.7</version></artifactItem>
+                    <artifactItem><groupId>org.apache.rocketmq</groupId><artifactId>rocketmq-common</artifactId><version>4.9.7</version></artifactItem>
+                    <artifactItem><groupId>org.apache.rocketmq</groupId><artifactId>rocketmq-filter</artifactId><version>4.9.7</version></artifactItem>
+                    <artifactItem><groupId>org.apache.rocketmq</groupId><artifactId>rocketmq-logging</artifactId><version>4.9.7</version></artifactItem>
+                    <artifactItem><groupId>org.apache.rocketmq</groupId><artifactId>rocketmq-namesrv</artifactId><version>4.9.7</version></artifactItem>
+                    <artifactItem><groupId>org.apache.rocketmq</groupId><artifactId>rocketmq-remoting</artifactId><version>4.9.7</version></artifactItem>
+                    <artifactItem><groupId>org.apache.rocketmq</groupId><artifactId>rocketmq-srvutil</artifactId><version>4.9.7</version></artifactItem>
+                    <artifactItem><groupId>org.apache.rocketmq</groupId><artifactId>rocketmq-store</artifactId><version>4.9.7</version></artifactItem>
+                    <artifactItem><groupId>io.openmessaging.storage</groupId><artifactId>dledger</artifactId><version>0.3.1.2</version></artifactItem>
+                    <artifactItem><groupId>net.java.dev.jna</groupId><artifactId>jna</artifactId><version>4.2.2</version></artifactItem>
+                    <artifactItem><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>31.0.1-jre</version></artifactItem>
+                  </artifactItems>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

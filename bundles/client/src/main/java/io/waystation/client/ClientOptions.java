@@ -25,6 +25,7 @@ public final class ClientOptions {
     private int ioThreads = 1;
     private int callbackThreads = 2;
     private boolean trace;
+    private boolean ownBrokersOnly;
     private @Nullable String zone;
     private TlsOptions tls = TlsOptions.disabled();
     private Supplier<Optional<Credentials>> credentials = Optional::empty;
@@ -144,6 +145,19 @@ public final class ClientOptions {
     public ClientOptions trace(boolean on) {
         trace = on;
         return this;
+    }
+
+    /**
+     * Sets whether routes omit the RocketMQ brokers that a migration adds; default false. It is
+     * meant for administration tools.
+     */
+    public ClientOptions ownBrokersOnly(boolean on) {
+        ownBrokersOnly = on;
+        return this;
+    }
+
+    boolean isOwnBrokersOnly() {
+        return ownBrokersOnly;
     }
 
     boolean isTracing() {

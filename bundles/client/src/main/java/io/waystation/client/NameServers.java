@@ -27,6 +27,7 @@ final class NameServers {
 
     private final Connections connections;
     private final int timeoutMs;
+    private final boolean isOwnBrokersOnly;
 
     /** The addresses in the order in which they are tried. The list is replaced, never modified. */
     private volatile List<String> addresses;
@@ -39,6 +40,7 @@ final class NameServers {
 
     NameServers(ClientOptions options, Connections connections) {
         this.connections = connections;
+        isOwnBrokersOnly = options.isOwnBrokersOnly();
         List<String> order = new ArrayList<>(options.nameServers());
         // A random rotation spreads clients that start together over the name servers.
         Collections.rotate(order, ThreadLocalRandom.current().nextInt(order.size()));
@@ -62,6 +64,9 @@ final class NameServers {
                                         RequestCode.GET_ROUTEINFO_BY_TOPIC, Serialization.BINARY)
                                 .add("topic", topic)
                                 .add("acceptStandardJsonOnly", true)
+                                .addIfPresent(
+                                        RouteRequestHeader.OWN_BROKERS,
+                                        isOwnBrokersOnly ? "true" : null)
                                 .add(RouteRequestHeader.WATCH, true),
                 response -> TopicRouteData.decode(response.bodyBytes()));
     }

@@ -27,6 +27,7 @@ import io.waystation.launcher.cli.admin.VoterCommand;
 import io.waystation.launcher.cli.alarm.AlarmCommand;
 import io.waystation.launcher.cli.backup.BackupCommand;
 import io.waystation.launcher.cli.bridge.BridgeCommand;
+import io.waystation.launcher.cli.migrate.MigrateCommand;
 import io.waystation.launcher.cli.node.DrillCommand;
 import io.waystation.launcher.cli.node.LocalClusterCommand;
 import io.waystation.launcher.cli.node.RunCommand;
@@ -102,6 +103,7 @@ import java.util.Optional;
             QuarantineCommand.class,
             DrCommand.class,
             ImportCommand.class,
+            MigrateCommand.class,
             SetupCommand.class,
             JoinCommand.class,
             SetupCodeCommand.class,

@@ -6,6 +6,7 @@ import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.alarm.SharedLimit;
 import io.waystation.spi.route.ClientZones;
+import io.waystation.spi.route.RouteOverlay;
 import io.waystation.spi.route.RouteRegistry;
 import io.waystation.spi.tls.RouteEncryption;
 import io.waystation.wire.net.IoThreads;
@@ -61,7 +62,13 @@ final class NameServer implements AutoCloseable {
      */
     static NameServer start(
             InetSocketAddress address, @Nullable MemberOptions memberOptions, ClientZones zones) {
-        return start(address, memberOptions, zones, new KvConfig(), PortSecurity.NONE);
+        return start(
+                address,
+                memberOptions,
+                zones,
+                new KvConfig(),
+                PortSecurity.NONE,
+                RouteOverlay.NONE);
     }
 
     /** Starts a name server with the given key-value configuration. */
@@ -70,7 +77,8 @@ final class NameServer implements AutoCloseable {
             @Nullable MemberOptions memberOptions,
             ClientZones zones,
             KvConfig config,
-            PortSecurity security) {
+            PortSecurity security,
+            RouteOverlay overlay) {
         ExecutorService configWriter =
                 new ThreadPoolExecutor(
                         0,
@@ -80,6 +88,7 @@ final class NameServer implements AutoCloseable {
                         new ArrayBlockingQueue<>(QUEUED_CHANGES_MAX),
                         Thread.ofPlatform().name("nameserver-config").daemon().factory());
         RouteTable table = new RouteTable();
+        table.setOverlay(overlay);
         IoThreads threads = new IoThreads("nameserver", IO_THREADS);
         RouteExchange exchange = null;
         try {

@@ -7,6 +7,7 @@ import io.waystation.spi.access.ClientAccess;
 import io.waystation.spi.alarm.NodeAlarmSource;
 import io.waystation.spi.route.ClientNetworks;
 import io.waystation.spi.route.ClientZones;
+import io.waystation.spi.route.RouteOverlay;
 import io.waystation.spi.route.RouteRegistry;
 import io.waystation.spi.tls.NodeTls;
 import io.waystation.spi.tls.RouteEncryption;
@@ -91,6 +92,7 @@ public final class NameServerComponent {
             @Reference ClusterTopology topology,
             @Reference ClientNetworks networks,
             @Reference ClientAccess access,
+            @Reference(target = "(waystation.overlay=node)") RouteOverlay overlay,
             @Reference NodeTransport transport) {
         String host = settings.bind_address();
         InetSocketAddress address = new InetSocketAddress(host, settings.nameserver_port());
@@ -102,7 +104,8 @@ public final class NameServerComponent {
                         isStandalone ? null : memberOptions(settings, topology, transport),
                         new ClientZones(settings.node_zone(), networks),
                         config,
-                        new PortSecurity(transport.tls(), access));
+                        new PortSecurity(transport.tls(), access),
+                        overlay);
         server.tolerateSilence(transport::failureDetectionMs);
         tls = transport.tls();
         tls.reportRoutes(server::encryption);

@@ -3,6 +3,7 @@ package io.waystation.nameserver;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.waystation.spi.route.ClientZones;
+import io.waystation.spi.route.RouteOverlay;
 import io.waystation.wire.FieldException;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
@@ -12,6 +13,7 @@ import io.waystation.wire.body.NameList;
 import io.waystation.wire.body.TextTable;
 import io.waystation.wire.body.TopicRouteData;
 import io.waystation.wire.header.RouteRequestHeader;
+import io.waystation.wire.jms.JmsProtocol;
 import io.waystation.wire.message.Names;
 import io.waystation.wire.net.RemotingChannel;
 import io.waystation.wire.net.RequestHandler;
@@ -21,8 +23,11 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.UnaryOperator;
 
 /**
  * The request handlers of a name server. Any other request gets REQUEST_CODE_NOT_SUPPORTED. The
@@ -89,7 +94,8 @@ final class NameServerRequests {
     }
 
     private void route(RemotingChannel channel, RemotingCommand request) throws Exception {
-        if (routes.isIsolated()) {
+        RouteOverlay overlay = overlayFor(request);
+        if (routes.isIsolated() || !overlay.isReady()) {
             // Close the connection to make the client try another name server. A RocketMQ client
             // switches only when its connection is lost.
             channel.close();
@@ -103,22 +109,49 @@ final class NameServerRequests {
         if (request.optionalBoolean(RouteRequestHeader.WATCH, false)) {
             watchers.watch(topic, channel);
         }
-        handler(received -> success(received).withBody(routeBody(received, topic, zone)))
-                .handle(channel, request);
+        UnaryOperator<byte[]> dialect = dialectOf(request);
+        Optional<CompletableFuture<byte[]>> merged =
+                overlay.route(topic, name -> findRoute(request, name, zone));
+        if (merged.isPresent()) {
+            channel.respondLater(request, merged.get().thenApply(dialect));
+        } else if (overlay.isReady()) {
+            body(received -> dialect.apply(routeBody(received, topic, zone)))
+                    .handle(channel, request);
+        } else {
+            // The overlay has stopped since the first check.
+            channel.close();
+        }
+    }
+
+    private RouteOverlay overlayFor(RemotingCommand request) {
+        return request.has(RouteRequestHeader.OWN_BROKERS)
+                        || topic(request).equals(JmsProtocol.HOME_TOPIC)
+                ? RouteOverlay.NONE
+                : routes.overlay();
+    }
+
+    private Optional<byte[]> findRoute(RemotingCommand request, String topic, String zone) {
+        try {
+            return Optional.of(routeBody(request, topic, zone));
+        } catch (WireException noRoute) {
+            return Optional.empty();
+        }
     }
 
     private byte[] routeBody(RemotingCommand request, String topic, String zone) {
         // RocketMQ clients may look up a broker group name as if it were a topic. Disable that
         // lookup for Waystation's own client, which would conclude that such a topic exists. That
         // client is the only one that sets the WATCH header field.
-        byte[] body =
-                request.has(RouteRequestHeader.WATCH)
-                        ? routes.route(topic, zone)
-                        : routes.routeOfTopicOrBrokers(topic, zone);
+        return request.has(RouteRequestHeader.WATCH)
+                ? routes.route(topic, zone)
+                : routes.routeOfTopicOrBrokers(topic, zone);
+    }
+
+    private static UnaryOperator<byte[]> dialectOf(RemotingCommand request) {
         boolean readsQuotedIds =
                 request.version() >= VERSION_4_9_4
                         || request.optionalBoolean("acceptStandardJsonOnly", false);
-        return readsQuotedIds ? body : TopicRouteData.decode(body).encodeWithUnquotedIds();
+        return body -> readsQuotedIds ? body : TopicRouteData.decode(body).encodeWithUnquotedIds();
     }
 
     /**

@@ -12,6 +12,7 @@ import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.route.BrokerRoute;
+import io.waystation.spi.route.RouteOverlay;
 import io.waystation.spi.route.RouteRegistry;
 import io.waystation.spi.route.TopicRoute;
 import io.waystation.spi.tls.RouteEncryption;
@@ -188,6 +189,11 @@ final class RouteExchange implements RouteRegistry, AutoCloseable {
     @Override
     public boolean isIsolated() {
         return table.isIsolated();
+    }
+
+    @Override
+    public RouteOverlay overlay() {
+        return table.overlay();
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.waystation.nameserver;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.route.BrokerRoute;
 import io.waystation.spi.route.ClientZones;
+import io.waystation.spi.route.RouteOverlay;
 import io.waystation.spi.route.TopicRoute;
 import io.waystation.wire.ResponseCode;
 import io.waystation.wire.WireException;
@@ -270,6 +271,10 @@ final class RouteResponses {
                                 + " 'waystation cluster check' shows the cause";
         return new WireException(
                 ResponseCode.TOPIC_NOT_EXIST, "No route: topic '" + topic + "' " + reason);
+    }
+
+    RouteOverlay overlay() {
+        return table.overlay();
     }
 
     private List<GroupRoute> liveGroups() {

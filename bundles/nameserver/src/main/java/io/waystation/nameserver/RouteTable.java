@@ -4,6 +4,7 @@ import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.route.BrokerRoute;
+import io.waystation.spi.route.RouteOverlay;
 import io.waystation.spi.route.RouteRegistry;
 import io.waystation.spi.route.TopicRoute;
 import io.waystation.wire.jms.JmsProtocol;
@@ -45,6 +46,7 @@ final class RouteTable implements RouteRegistry {
     private final WritePermissions writePermissions = new WritePermissions();
     private final Vacancies vacancies;
     private volatile boolean isIsolated;
+    private volatile RouteOverlay overlay = RouteOverlay.NONE;
     private volatile Set<String> localFirst = Set.of();
     private volatile Predicate<GroupName> withheld = _ -> false;
 
@@ -197,6 +199,15 @@ final class RouteTable implements RouteRegistry {
 
     void withhold(Predicate<GroupName> groups) {
         withheld = groups;
+    }
+
+    void setOverlay(RouteOverlay next) {
+        overlay = next;
+    }
+
+    @Override
+    public RouteOverlay overlay() {
+        return overlay;
     }
 
     WritePermissions writePermissions() {

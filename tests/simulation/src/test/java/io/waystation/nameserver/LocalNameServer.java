@@ -3,6 +3,7 @@ package io.waystation.nameserver;
 import io.waystation.spi.access.AccessRules;
 import io.waystation.spi.access.ClientAccess;
 import io.waystation.spi.route.ClientZones;
+import io.waystation.spi.route.RouteOverlay;
 import io.waystation.spi.route.RouteRegistry;
 import io.waystation.spi.route.ZoneNetworks;
 import io.waystation.spi.tls.NodeTls;
@@ -32,7 +33,8 @@ public final class LocalNameServer implements AutoCloseable {
                         null,
                         new ClientZones("default", () -> ZoneNetworks.NONE),
                         new KvConfig(),
-                        new PortSecurity(tls, access));
+                        new PortSecurity(tls, access),
+                        RouteOverlay.NONE);
     }
 
     public RouteRegistry registry() {

@@ -42,6 +42,7 @@ import io.waystation.wire.net.RequestHandler;
 /** Dispatches each client request to its processor. Runs on I/O threads. */
 final class BrokerRequests implements RequestHandler {
     private final String group;
+    private final BrokerContext context;
     private final SendProcessor sends;
     private final PullProcessor pulls;
     private final OffsetProcessor offsets;
@@ -83,6 +84,7 @@ final class BrokerRequests implements RequestHandler {
             ReplicationProcessor replication,
             JmsProcessor jms) {
         this.jms = jms;
+        this.context = context;
         this.group = context.group();
         this.sends = sends;
         this.transactions = transactions;
@@ -172,7 +174,7 @@ final class BrokerRequests implements RequestHandler {
             case RequestCode.GET_EARLIEST_MSG_STORETIME -> offsets.earliestTime(channel, request);
             case RequestCode.HEART_BEAT -> sessions.heartbeat(channel, request);
             case RequestCode.UNREGISTER_CLIENT -> sessions.unregister(channel, request);
-            case RequestCode.GET_CONSUMER_LIST_BY_GROUP -> sessions.consumerIds(channel, request);
+            case RequestCode.GET_CONSUMER_LIST_BY_GROUP -> listMembers(channel, request);
             case RequestCode.CHECK_CLIENT_CONFIG -> sessions.checkConfig(channel, request);
             case RequestCode.LOCK_BATCH_MQ -> locks.lock(channel, request);
             case RequestCode.UNLOCK_BATCH_MQ -> locks.unlock(channel, request);
@@ -188,10 +190,29 @@ final class BrokerRequests implements RequestHandler {
             case RequestCode.CHANGE_MESSAGE_INVISIBLETIME -> pops.changeInvisible(channel, request);
             case WaystationRequestCode.KEEP_DELIVERIES -> pops.keep(channel, request);
             case WaystationRequestCode.RELEASE_DELIVERIES -> pops.release(channel, request);
-            case RequestCode.QUERY_ASSIGNMENT -> assignments.query(channel, request);
+            case RequestCode.QUERY_ASSIGNMENT -> assignQueues(channel, request);
             case RequestCode.SET_MESSAGE_REQUEST_MODE -> assignments.setMode(channel, request);
             default -> dispatchConfiguration(channel, request);
         }
+    }
+
+    /** A consumer asks any broker of its route, so both sides of a migration must respond alike. */
+    private void listMembers(RemotingChannel channel, RemotingCommand request) {
+        context.routes()
+                .overlay()
+                .members(request.requiredText("consumerGroup"))
+                .ifPresentOrElse(
+                        body -> channel.respondLater(request, body),
+                        () -> sessions.consumerIds(channel, request));
+    }
+
+    private void assignQueues(RemotingChannel channel, RemotingCommand request) {
+        context.routes()
+                .overlay()
+                .assignment(request.bodyBytes())
+                .ifPresentOrElse(
+                        body -> channel.respondLater(request, body),
+                        () -> assignments.query(channel, request));
     }
 
     /**

@@ -130,6 +130,11 @@ public abstract class ClusterCommand implements Callable<Integer> {
         }
     }
 
+    /** Returns whether the command follows a migration's routes to RocketMQ, as applications do. */
+    protected boolean isApplication() {
+        return false;
+    }
+
     private ClientOptions options() throws IOException {
         int timeoutMs = timeoutMs();
         String chosen = nameServer == null ? localNameServers() : nameServer;
@@ -137,6 +142,7 @@ public abstract class ClusterCommand implements Callable<Integer> {
         return ClientOptions.of(chosen)
                 .tls(withCertificate(tls()))
                 .credentials(() -> credentials)
+                .ownBrokersOnly(!isApplication())
                 .callTimeoutMs(timeoutMs)
                 .connectTimeoutMs(Math.min(timeoutMs, CONNECT_MS_MAX));
     }

@@ -1,8 +1,10 @@
 package io.waystation.launcher.migration;
 
+import io.waystation.importer.ImportItem;
+import io.waystation.importer.ImportPlan;
+import io.waystation.importer.ImportReport.Kind;
+import io.waystation.importer.ImportReport.Result;
 import io.waystation.launcher.config.RocketMqKeys;
-import io.waystation.launcher.migration.ImportReport.Kind;
-import io.waystation.launcher.migration.ImportReport.Result;
 import io.waystation.spi.settings.Setting;
 import io.waystation.spi.settings.SettingText;
 

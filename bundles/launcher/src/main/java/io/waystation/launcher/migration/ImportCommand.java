@@ -2,6 +2,8 @@ package io.waystation.launcher.migration;
 
 import io.waystation.apiclient.ApiClient;
 import io.waystation.client.Waystation;
+import io.waystation.importer.ImportItem;
+import io.waystation.importer.ImportPlan;
 import io.waystation.launcher.cli.ClusterCommand;
 import io.waystation.launcher.cli.CommandGroup;
 import io.waystation.launcher.cli.ConsoleOptions;
@@ -66,12 +68,12 @@ public final class ImportCommand extends CommandGroup {
             }
             try {
                 if (isDryRun) {
-                    new Importer(plan).preview();
+                    new FileImport(plan).importer().preview();
                 } else {
                     apply(plan, client);
                 }
             } finally {
-                print(plan.report().table());
+                print(new FileImport(plan).report());
             }
             if (plan.report().failures() > 0) {
                 throw new StartException("Failed items: " + plan.report().failures());
@@ -79,18 +81,18 @@ public final class ImportCommand extends CommandGroup {
         }
 
         private void apply(ImportPlan plan, Waystation client) throws IOException {
-            Importer importer = new Importer(plan);
+            FileImport files = new FileImport(plan);
             // Import users first, so that a wrong password fails before anything is changed.
             if (!plan.items(ImportItem.User.class).isEmpty()) {
                 try (ApiClient api = console.connect(API_TIMEOUT)) {
-                    importer.importUsers(api);
+                    files.importUsers(api);
                 }
             }
-            importer.importTopicsAndGroups(client.admin());
+            files.importer().importTopicsAndGroups(client.admin());
             if (!plan.items(ImportItem.NodeSetting.class).isEmpty()) {
                 Home home = home();
                 home.create(Installation.find());
-                importer.importSettings(home);
+                files.importSettings(home);
                 warn(
                         "the settings in "
                                 + home.settings()

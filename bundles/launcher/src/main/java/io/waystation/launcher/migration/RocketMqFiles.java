@@ -1,5 +1,8 @@
 package io.waystation.launcher.migration;
 
+import io.waystation.importer.AclReader;
+import io.waystation.importer.ImportPlan;
+import io.waystation.importer.MetadataReader;
 import io.waystation.launcher.config.SettingsFile;
 import io.waystation.launcher.home.ConfigurationException;
 import io.waystation.launcher.host.FileErrors;
@@ -58,7 +61,7 @@ final class RocketMqFiles {
         String text = text(file);
         switch (extension(file)) {
             case "conf", "properties" -> new BrokerConfReader(plan).read(text);
-            case "yml", "yaml" -> new AclReader(plan).read(text);
+            case "yml", "yaml" -> new AclReader(plan).read(LiteralYaml.parse(text));
             case "json" -> new MetadataReader(plan).read(text);
             default ->
                     throw new IllegalArgumentException(

@@ -1,6 +1,4 @@
-/**
- * Imports the configuration of a RocketMQ installation: readers fill a plan, which is then applied.
- */
+/** Imports the configuration files of a RocketMQ installation. */
 @NullMarked
 package io.waystation.launcher.migration;
 

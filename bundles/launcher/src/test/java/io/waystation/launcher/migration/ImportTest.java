@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.importer.ImportItem;
 import io.waystation.launcher.Main;
 import io.waystation.launcher.config.Settings;
 import io.waystation.launcher.home.ConfigurationException;
@@ -121,7 +122,7 @@ a.json ~ {offsetTable: {}} ~ 2 ~ contains neither
         Files.createDirectories(home.etc());
         Files.writeString(home.settings(), "broker.retention.hours = 7d\n");
 
-        new Importer(RocketMqFiles.read(List.of(SAMPLE))).importSettings(home);
+        new FileImport(RocketMqFiles.read(List.of(SAMPLE))).importSettings(home);
 
         Settings settings = Settings.load(home.settings(), Map.of());
         assertEquals(168L, settings.value("broker.retention.hours"));

@@ -228,6 +228,7 @@ public final class Cluster implements AutoCloseable {
                             ClientOptions.of(list)
                                     .tls(clientTls())
                                     .credentials(keys)
+                                    .ownBrokersOnly(true)
                                     .callTimeoutMs(CALL_MS_MAX)
                                     .connectTimeoutMs(CALL_MS_MAX)
                                     .ioThreads(1)

@@ -1,5 +1,6 @@
 package io.waystation.management.site;
 
+import io.waystation.controller.DocumentType;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
@@ -100,6 +101,7 @@ public final class SitePairing {
                         "",
                         "mirror " + mirror + (mirrorNodes.isBlank() ? "" : " at " + mirrorNodes)),
                 () -> {
+                    requireNoMigration();
                     require(
                             !site.equals(LinkSetup.WITNESS) && !mirror.equals(LinkSetup.WITNESS),
                             Text.of("SITE_NAME_RESERVED", "The name 'witness' is reserved"));
@@ -135,6 +137,16 @@ public final class SitePairing {
                                     SiteConfiguration.MIRROR_LOSS, mirrorLoss);
                     return invite(settings, mirror, addresses, Addresses.withPorts(witness));
                 });
+    }
+
+    /** The other site's name servers would give clients routes without RocketMQ's queues. */
+    private void requireNoMigration() {
+        require(
+                !local.shared().view().stored().values().containsKey(DocumentType.MIGRATION.key()),
+                Text.of(
+                        "MIGRATION_NO_PAIRING",
+                        "Sites cannot be paired during a migration from RocketMQ. Finish or cancel"
+                                + " it first"));
     }
 
     private CreatedPairing invite(
@@ -256,6 +268,7 @@ public final class SitePairing {
         return context.preview(
                 PAIR_SITES,
                 () -> {
+                    requireNoMigration();
                     Optional<SiteToken> parsed = SiteToken.parse(token);
                     if (parsed.isEmpty()) {
                         PairingToken unusedValid = PairingToken.parse(token);
@@ -275,6 +288,7 @@ public final class SitePairing {
                 PAIR_SITES,
                 new Change(asWitness ? LinkSetup.WITNESS : "mirror", "", ""),
                 () -> {
+                    requireNoMigration();
                     Optional<SiteToken> parsed = SiteToken.parse(token);
                     if (parsed.isEmpty()) {
                         return files.join(PairingToken.parse(token), asWitness);

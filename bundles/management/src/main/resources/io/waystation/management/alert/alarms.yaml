@@ -1474,6 +1474,45 @@
   page: plugins
   manual: tasks/plugins.md#installing-on-all-nodes
 
+- name: MIGRATION_CONSUMER_BEHIND
+  severity: error
+  scope: node
+  condition: a consumer of a switched topic is connected only to RocketMQ
+  en:
+    title: Consumer misses a switched topic
+    remedy: Give it this cluster's name-server address, or roll the topic back.
+  zh:
+    title: 消费者遗漏已切换的主题
+    remedy: 请为其配置本集群的 NameServer 地址，或回滚该主题。
+  page: migration
+  manual: tasks/migrate-rocketmq.md#failures
+
+- name: MIGRATION_BLOCKED
+  severity: error
+  scope: node
+  condition: a migration has been unable to observe RocketMQ or this cluster for 10 s; the alarm says why
+  en:
+    title: Migration blocked
+    remedy: Correct the cause. The migration then continues.
+  zh:
+    title: 迁移受阻
+    remedy: 请排除原因，之后迁移将继续。
+  page: migration
+  manual: tasks/migrate-rocketmq.md#failures
+
+- name: MIGRATION_STALLED
+  severity: warning
+  scope: node
+  condition: a switch or rollback has waited for its consumers or its barrier for more than 5 minutes
+  en:
+    title: Topic migration stalled
+    remedy: Let the named groups catch up, or force the move.
+  zh:
+    title: 主题迁移停滞
+    remedy: 请让所列消费组追上进度，或强制迁移。
+  page: migration
+  manual: tasks/migrate-rocketmq.md#failures
+
 - name: PROTOCOL_PORT
   severity: error
   scope: node

@@ -70,6 +70,11 @@ public interface RouteRegistry {
         return false;
     }
 
+    /** Returns what a migration adds to the routes. */
+    default RouteOverlay overlay() {
+        return RouteOverlay.NONE;
+    }
+
     /**
      * Returns false if a group is being deleted, or an operator has removed its write permission.
      */

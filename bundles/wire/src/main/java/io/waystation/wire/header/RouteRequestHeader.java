@@ -16,6 +16,9 @@ public final class RouteRequestHeader {
      */
     public static final String WATCH = "watch";
 
+    /** A Waystation field whose presence omits the brokers of a cluster that is being migrated. */
+    public static final String OWN_BROKERS = "ownBrokers";
+
     /**
      * The request code of a route change notification, which has a {@code topic} field. RocketMQ
      * does not use this code.

@@ -1,12 +1,15 @@
 package io.waystation.wire.net;
 
 import io.waystation.wire.RemotingCommand;
+import io.waystation.wire.ResponseCode;
+import io.waystation.wire.WireException;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
 import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 
 /**
  * One connection, on the client or server side. Thread-safe; no method blocks. A method that
@@ -21,6 +24,28 @@ public interface RemotingChannel {
      * was one-way or the channel is closed.
      */
     void respond(RemotingCommand response);
+
+    /** Responds once a body is available. A {@link WireException} selects the code of a failure. */
+    default void respondLater(RemotingCommand request, CompletableFuture<byte[]> body) {
+        CompletableFuture<?> unused =
+                body.whenComplete(
+                        (bytes, thrown) -> {
+                            Throwable failure =
+                                    thrown instanceof CompletionException
+                                            ? thrown.getCause()
+                                            : thrown;
+                            if (thrown == null) {
+                                respond(request.response(ResponseCode.SUCCESS).withBody(bytes));
+                            } else if (failure instanceof WireException) {
+                                respond(((WireException) failure).response(request));
+                            } else {
+                                respond(
+                                        request.response(
+                                                ResponseCode.SYSTEM_ERROR,
+                                                String.valueOf(failure)));
+                            }
+                        });
+    }
 
     /** Sends a one-way request. It is dropped if the channel is closed. */
     void sendOneWay(RemotingCommand request);

@@ -15,6 +15,6 @@ public final class MigrationTab implements PluginTab {
 
     @Override
     public Menu.Page page() {
-        return Menu.tab(MigrationView.class, "migration.title", "tasks/plugins.md");
+        return Menu.tab(MigrationView.class, "migration.title", "tasks/migrate-rocketmq.md");
     }
 }

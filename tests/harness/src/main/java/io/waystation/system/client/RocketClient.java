@@ -11,6 +11,9 @@ import java.util.function.UnaryOperator;
  */
 public interface RocketClient extends AutoCloseable {
 
+    /** While it is true, new clients keep RocketMQ's own intervals for routes and heartbeats. */
+    ScopedValue<Boolean> DEFAULT_TIMING = ScopedValue.newInstance();
+
     Producer producer(ProducerOptions options);
 
     default Producer producer(String group) {

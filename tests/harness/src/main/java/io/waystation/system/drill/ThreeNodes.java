@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
+import io.waystation.apiclient.ApiClient;
 import io.waystation.client.ClientOptions;
 import io.waystation.client.Waystation;
 import io.waystation.drill.cluster.ClusterPlan;
@@ -16,6 +17,7 @@ import io.waystation.system.server.ServerKind;
 import org.awaitility.Awaitility;
 
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,6 +38,7 @@ public final class ThreeNodes implements AutoCloseable {
     public static final ObjectMapper JSON = new ObjectMapper();
 
     private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final String ADMIN_PASSWORD = "password-of-admin";
     private static final Path PROGRAM = Locations.installation().resolve("bin/waystation");
 
     private final Path directory = ServerKind.WAYSTATION.newDirectory();
@@ -72,6 +75,28 @@ public final class ThreeNodes implements AutoCloseable {
 
     public Path home(String node) {
         return directory.resolve(node);
+    }
+
+    /** Creates the first account, as which {@link #administrator} signs in. */
+    public void setUpAdministrator() {
+        Path data = home("n1").resolve("data");
+        String code =
+                Awaitility.await()
+                        .atMost(LIMIT)
+                        .ignoreExceptions()
+                        .until(
+                                () -> Files.readString(data.resolve("setup-code")).strip(),
+                                text -> !text.isEmpty());
+        try (ApiClient local =
+                ApiClient.local(cluster.consoleUrl("n1").orElseThrow(), data, LIMIT)) {
+            local.post(
+                    "/set-up", Map.of("code", code, "name", "admin", "password", ADMIN_PASSWORD));
+        }
+    }
+
+    /** Signs in to the first node. The caller closes the client. */
+    public ApiClient administrator() {
+        return ApiClient.of(cluster.consoleUrl("n1").orElseThrow(), "admin", ADMIN_PASSWORD, LIMIT);
     }
 
     public Waystation connect() {

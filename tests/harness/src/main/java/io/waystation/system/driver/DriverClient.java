@@ -90,6 +90,9 @@ final class DriverClient implements RocketClient {
     static void configure(ClientConfig client, String nameServer) {
         client.setNamesrvAddr(nameServer);
         client.setInstanceName(UUID.randomUUID().toString());
+        if (DEFAULT_TIMING.orElse(false)) {
+            return;
+        }
         client.setPollNameServerInterval(REFRESH_MS);
         client.setHeartbeatBrokerInterval(REFRESH_MS);
         client.setMqClientApiTimeout(TIMEOUT_MS);

@@ -24,11 +24,12 @@ import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
- * Runs an Apache RocketMQ 5.5.0 name server and broker. The broker's replication port listens on
- * all network interfaces regardless of the configuration. To avoid exposing it, run the test in a
- * network namespace that has only the loopback interface.
+ * Runs an Apache RocketMQ 5.5.0 or 4.9.7 name server and broker. The broker's replication port
+ * listens on all network interfaces regardless of the configuration. To avoid exposing it, run the
+ * test in a network namespace that has only the loopback interface.
  */
 final class RocketMqServer implements MessageServer {
     private static final String HOST = "127.0.0.1";
@@ -67,6 +68,7 @@ final class RocketMqServer implements MessageServer {
 
     private final Path directory;
     private final ServerSettings settings;
+    private final boolean isVersion4;
     private final int nameServerPort = FreePorts.allocate(5);
 
     /**
@@ -79,6 +81,12 @@ final class RocketMqServer implements MessageServer {
     private @Nullable ServerProcess broker;
 
     RocketMqServer(Path directory, ServerSettings settings) {
+        this(directory, settings, false);
+    }
+
+    /** Version 4 needs Java 8 in {@code JAVA8_HOME}, and all its ports listen on all interfaces. */
+    RocketMqServer(Path directory, ServerSettings settings, boolean isVersion4) {
+        this.isVersion4 = isVersion4;
         this.directory = directory;
         this.settings = settings;
     }
@@ -208,14 +216,21 @@ final class RocketMqServer implements MessageServer {
 
     private ServerProcess launch(String name, String mainClass, String ready) {
         List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.add(
+                Path.of(
+                                isVersion4
+                                        ? System.getenv("JAVA8_HOME")
+                                        : System.getProperty("java.home"),
+                                "bin",
+                                "java")
+                        .toString());
         command.addAll(memoryFlags(name));
-        command.addAll(JVM_FLAGS);
+        command.addAll(isVersion4 ? List.of() : JVM_FLAGS);
         command.addAll(settings.jvmFlags());
         command.add("-Duser.home=" + directory);
         command.add("-cp");
         command.add(
-                Locations.rocketMqJars("5.5.0").stream()
+                classPath().stream()
                         .map(Path::toString)
                         .collect(Collectors.joining(File.pathSeparator)));
         command.addAll(List.of(mainClass, "-c", directory.resolve(name + ".conf").toString()));
@@ -226,6 +241,23 @@ final class RocketMqServer implements MessageServer {
                         Map.of("ROCKETMQ_HOME", directory.toString()),
                         directory,
                         Pattern.compile(ready)));
+    }
+
+    private List<Path> classPath() {
+        if (!isVersion4) {
+            return Locations.rocketMqJars("5.5.0");
+        }
+        return Stream.concat(
+                        Stream.of(
+                                Locations.root()
+                                        .resolve("tests/system/rocketmq-4.9.8/target/server/*")),
+                        Locations.rocketMqJars("4.9.8").stream()
+                                .filter(
+                                        jar ->
+                                                !jar.getFileName()
+                                                        .toString()
+                                                        .startsWith("rocketmq-")))
+                .toList();
     }
 
     private List<String> memoryFlags(String name) {
@@ -280,7 +312,7 @@ final class RocketMqServer implements MessageServer {
         return lines;
     }
 
-    private void write(String name, List<String> lines) {
+    void write(String name, List<String> lines) {
         try {
             Files.createDirectories(directory.resolve("conf"));
             Files.write(directory.resolve(name), lines);

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.apiclient.ApiClient;
+import io.waystation.importer.ImportPlan;
 import io.waystation.simulation.embedded.ApiPort;
 import io.waystation.simulation.embedded.EmbeddedNode;
 import io.waystation.simulation.restore.TestCluster;
@@ -50,11 +51,11 @@ final class ImportedUsersTest {
                                     "admin",
                                     "password-of-admin",
                                     Duration.ofMinutes(1))) {
-                new Importer(plan).importUsers(api);
+                new FileImport(plan).importUsers(api);
             }
 
             assertEquals(1, plan.report().failures());
-            assertTrue(plan.report().table().text().contains("'a b' is neither"));
+            assertTrue(new FileImport(plan).report().text().contains("'a b' is neither"));
             assertEquals(1_199, cluster.admin().get("/client-users").size());
             ClientAccess access = node.service(ClientAccess.class).orElseThrow();
             assertEquals(

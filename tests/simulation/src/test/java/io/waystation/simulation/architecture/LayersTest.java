@@ -71,6 +71,7 @@ class LayersTest {
     private static final String MIGRATION = "plugin migration-rocketmq";
     private static final String BRIDGE = "plugin migration-jms";
     private static final String API_CLIENT = "api-client";
+    private static final String IMPORTER = "importer";
     private static final String DRILL = "drill";
     private static final String LAUNCHER = "launcher";
     private static final String EXPORT = "org.osgi.annotation.bundle.Export";
@@ -147,6 +148,8 @@ class LayersTest {
                     .definedBy("io.waystation.migration..")
                     .layer(BRIDGE)
                     .definedBy("io.waystation.bridge..")
+                    .layer(IMPORTER)
+                    .definedBy("io.waystation.importer..")
                     .layer(API_CLIENT)
                     .definedBy("io.waystation.apiclient..")
                     .layer(DRILL)
@@ -188,15 +191,18 @@ class LayersTest {
                     .whereLayer(WEBAPP)
                     .mayOnlyAccessLayers(MANAGEMENT)
                     .whereLayer(MIGRATION)
-                    .mayOnlyAccessLayers(SPI, WIRE, CLIENT, CONTROLLER, MANAGEMENT, WEBAPP)
+                    .mayOnlyAccessLayers(
+                            IMPORTER, SPI, WIRE, CLIENT, CONTROLLER, MANAGEMENT, WEBAPP)
                     .whereLayer(BRIDGE)
                     .mayOnlyAccessLayers(SPI, WIRE, CLIENT, JMS, CONTROLLER, MANAGEMENT, WEBAPP)
+                    .whereLayer(IMPORTER)
+                    .mayOnlyAccessLayers(SPI, WIRE, CLIENT)
                     .whereLayer(API_CLIENT)
                     .mayOnlyAccessLayers(SPI, WIRE)
                     .whereLayer(DRILL)
                     .mayOnlyAccessLayers(WIRE, CLIENT, API_CLIENT)
                     .whereLayer(LAUNCHER)
-                    .mayOnlyAccessLayers(SPI, WIRE, STORE, CLIENT, API_CLIENT, DRILL)
+                    .mayOnlyAccessLayers(SPI, WIRE, STORE, CLIENT, API_CLIENT, DRILL, IMPORTER)
                     .ignoreDependency(
                             JavaClass.Predicates.resideInAnyPackage("io.waystation.webapp.."),
                             JavaClass.Predicates.resideInAnyPackage(
@@ -283,6 +289,8 @@ class LayersTest {
                         .filter(each -> !each.isAnnotatedWith(EXPORT))
                         // The bridge embeds ClassAllowList.
                         .filter(each -> !each.getName().equals("io.waystation.jms.message"))
+                        // The migration plugin embeds the importer.
+                        .filter(each -> !each.getName().equals("io.waystation.importer"))
                         .map(JavaPackage::getName)
                         .distinct()
                         .toList());

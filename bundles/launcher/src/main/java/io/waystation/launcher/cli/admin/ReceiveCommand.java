@@ -101,6 +101,11 @@ public final class ReceiveCommand extends ClusterCommand {
     private int printed;
 
     @Override
+    protected boolean isApplication() {
+        return true;
+    }
+
+    @Override
     public void run(Waystation client) throws InterruptedException {
         if (count < 1) {
             throw new IllegalArgumentException("--count must be positive: " + count);

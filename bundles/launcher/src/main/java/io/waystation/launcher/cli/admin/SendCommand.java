@@ -70,6 +70,11 @@ public final class SendCommand extends ClusterCommand {
     private String group = "";
 
     @Override
+    protected boolean isApplication() {
+        return true;
+    }
+
+    @Override
     public void run(Waystation client) throws IOException {
         // Give each send attempt half of the command's timeout. Shorter attempts would cause more
         // retries, which can store duplicate messages.

@@ -1,7 +1,7 @@
-package io.waystation.launcher.migration;
+package io.waystation.importer;
 
-import io.waystation.launcher.migration.ImportReport.Kind;
-import io.waystation.launcher.migration.ImportReport.Result;
+import io.waystation.importer.ImportReport.Kind;
+import io.waystation.importer.ImportReport.Result;
 
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -13,7 +13,7 @@ import java.util.Set;
  * The settings, topics, consumer groups and users to import, as read from RocketMQ's files. Not
  * thread-safe.
  */
-final class ImportPlan {
+public final class ImportPlan {
 
     private record Key(Kind kind, String name) {}
 
@@ -25,7 +25,7 @@ final class ImportPlan {
      * Adds an item. If a different item of the same kind and name was added earlier, the earlier
      * one is kept.
      */
-    void add(ImportItem item) {
+    public void add(ImportItem item) {
         ImportItem first = items.putIfAbsent(new Key(item.kind(), item.name()), item);
         if (first != null && !first.matches(item)) {
             report.add(
@@ -40,7 +40,7 @@ final class ImportPlan {
      * Records the name of a RocketMQ cluster or broker, so that the internal topic of the same name
      * can be recognized.
      */
-    void addServerName(String name) {
+    public void addServerName(String name) {
         serverNames.add(name);
     }
 
@@ -48,15 +48,15 @@ final class ImportPlan {
         return serverNames.contains(name);
     }
 
-    List<ImportItem> items() {
+    public List<ImportItem> items() {
         return List.copyOf(items.values());
     }
 
-    <T extends ImportItem> List<T> items(Class<T> type) {
+    public <T extends ImportItem> List<T> items(Class<T> type) {
         return items.values().stream().filter(type::isInstance).map(type::cast).toList();
     }
 
-    ImportReport report() {
+    public ImportReport report() {
         return report;
     }
 }

@@ -1,7 +1,7 @@
-package io.waystation.launcher.migration;
+package io.waystation.importer;
 
-import io.waystation.launcher.migration.ImportReport.Kind;
-import io.waystation.launcher.migration.ImportReport.Result;
+import io.waystation.importer.ImportReport.Kind;
+import io.waystation.importer.ImportReport.Result;
 import io.waystation.spi.access.ClientKeys;
 import io.waystation.spi.access.Permission;
 import io.waystation.spi.access.Permissions;
@@ -18,7 +18,7 @@ import java.util.TreeMap;
  * Reads the users from RocketMQ's {@code plain_acl.yml}. An imported user never gets more
  * permissions than it had in RocketMQ.
  */
-record AclReader(ImportPlan plan) {
+public record AclReader(ImportPlan plan) {
 
     private static final String ACCOUNTS = "accounts";
     private static final String GLOBAL_ADDRESSES = "globalWhiteRemoteAddresses";
@@ -35,8 +35,9 @@ record AclReader(ImportPlan plan) {
                     "topicPerms",
                     "groupPerms");
 
-    void read(String text) {
-        if (!(LiteralYaml.parse(text) instanceof Map<?, ?> file)
+    /** Reads a parsed file, which consists of maps, lists and strings. */
+    public void read(@Nullable Object document) {
+        if (!(document instanceof Map<?, ?> file)
                 || !(file.containsKey(ACCOUNTS) || file.containsKey(GLOBAL_ADDRESSES))) {
             throw new IllegalArgumentException("not an ACL file: it has no 'accounts'");
         }

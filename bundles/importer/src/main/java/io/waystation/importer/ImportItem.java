@@ -1,6 +1,6 @@
-package io.waystation.launcher.migration;
+package io.waystation.importer;
 
-import io.waystation.launcher.migration.ImportReport.Kind;
+import io.waystation.importer.ImportReport.Kind;
 import io.waystation.wire.body.RetryDelays;
 import io.waystation.wire.body.SubscriptionGroupConfig;
 import io.waystation.wire.body.TopicConfig;
@@ -8,7 +8,7 @@ import io.waystation.wire.body.TopicConfig;
 import java.util.Map;
 
 /** A setting, topic, consumer group or user to import. Immutable. */
-sealed interface ImportItem {
+public sealed interface ImportItem {
 
     Kind kind();
 

@@ -1,4 +1,4 @@
-package io.waystation.launcher.migration;
+package io.waystation.importer;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
@@ -6,8 +6,8 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 
-import io.waystation.launcher.migration.ImportReport.Kind;
-import io.waystation.launcher.migration.ImportReport.Result;
+import io.waystation.importer.ImportReport.Kind;
+import io.waystation.importer.ImportReport.Result;
 import io.waystation.spi.access.SystemGroups;
 import io.waystation.wire.WireException;
 import io.waystation.wire.body.QueueData;
@@ -25,7 +25,10 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /** Reads {@code topics.json} and {@code subscriptionGroup.json}. */
-record MetadataReader(ImportPlan plan) {
+public record MetadataReader(ImportPlan plan) {
+
+    /** The consumer group in which RocketMQ's proxies exchange heartbeats. */
+    public static final String PROXY_GROUP = "CID_DefaultHeartBeatSyncerTopic";
 
     private static final String TOPICS = "topicConfigTable";
     private static final String GROUPS = "subscriptionGroupTable";
@@ -33,7 +36,7 @@ record MetadataReader(ImportPlan plan) {
     private static final int CONSUME_TIMEOUT_MINUTES = 15;
     private static final int READ_WRITE = QueueData.PERM_READ | QueueData.PERM_WRITE;
     private static final Pattern INTERNAL_TOPIC =
-            Pattern.compile("RMQ_SYS_.*|SELF_TEST_TOPIC|BenchmarkTest");
+            Pattern.compile("RMQ_SYS_.*|SELF_TEST_TOPIC|BenchmarkTest|DefaultHeartBeatSyncerTopic");
 
     /**
      * RocketMQ topic attributes with the values that every Waystation topic implicitly has. They do
@@ -55,7 +58,7 @@ record MetadataReader(ImportPlan plan) {
                             DeserializationFeature.FAIL_ON_READING_DUP_TREE_KEY)
                     .build();
 
-    void read(String text) {
+    public void read(String text) {
         JsonNode file = parse(text);
         if (!file.path(TOPICS).isObject() && !file.path(GROUPS).isObject()) {
             throw new IllegalArgumentException("contains neither " + TOPICS + " nor " + GROUPS);
@@ -166,7 +169,7 @@ record MetadataReader(ImportPlan plan) {
     private void readGroup(JsonNode source) {
         SubscriptionGroupConfig group = SubscriptionGroupConfig.decode(bytes(source));
         String name = group.groupName();
-        if (SystemGroups.contains(name)) {
+        if (SystemGroups.contains(name) || name.equals(PROXY_GROUP)) {
             plan.report().add(Kind.GROUP, name, Result.SKIPPED, "internal group");
             return;
         }

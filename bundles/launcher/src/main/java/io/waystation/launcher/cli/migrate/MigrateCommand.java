@@ -1,0 +1,247 @@
+package io.waystation.launcher.cli.migrate;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import io.waystation.apiclient.ApiClient;
+import io.waystation.launcher.cli.CommandGroup;
+import io.waystation.launcher.cli.ConsoleCommand;
+import io.waystation.launcher.cli.Request;
+import io.waystation.launcher.cli.RequestCommand;
+import io.waystation.launcher.home.StartException;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+
+/** The {@code waystation migrate} command. */
+@Command(
+        name = "migrate",
+        description = {
+            "Moves the applications of a running RocketMQ cluster here, and back.",
+            "Requires 'waystation plugin install migration-rocketmq'."
+        },
+        subcommands = {
+            StartMigration.class,
+            MigrateCommand.Rename.class,
+            MigrateCommand.Status.class,
+            MigrateCommand.Switch.class,
+            MigrateCommand.Rollback.class,
+            MigrateCommand.Finish.class,
+            MigrateCommand.Cancel.class
+        })
+public final class MigrateCommand extends CommandGroup {
+
+    /** Prints the notes of a response, and fails if it has obstacles. */
+    static void report(ConsoleCommand command, JsonNode response) {
+        PrintWriter out = command.out();
+        if (command.isJson()) {
+            out.println(response);
+        } else {
+            response.path("notes").forEach(note -> out.println(note.asText() + "."));
+        }
+        out.flush();
+        if (!response.path("obstacles").isEmpty()) {
+            throw new StartException(
+                    response.path("obstacles")
+                            .valueStream()
+                            .map(JsonNode::asText)
+                            .collect(Collectors.joining("; ")));
+        }
+    }
+
+    @Command(
+            name = "rename",
+            description = {
+                "Renames an empty broker group whose name RocketMQ also uses.",
+                "Its topics, consumer groups and options are not kept."
+            })
+    @Request(route = "POST /migration/rename")
+    static final class Rename extends RequestCommand {
+        @Parameters(
+                index = "0",
+                paramLabel = "GROUP",
+                description = "Broker group of this cluster.")
+        String group = "";
+
+        @Parameters(
+                index = "1",
+                paramLabel = "NEW_NAME",
+                description = "A name that RocketMQ does not use.")
+        String name = "";
+
+        @Override
+        protected void show(JsonNode response) {
+            out().println(
+                            isJson()
+                                    ? response
+                                    : response.path("restartRequired").asBoolean()
+                                            ? "Restart this node to apply the name " + name + "."
+                                            : "Renamed " + group + " to " + name + ".");
+            out().flush();
+        }
+    }
+
+    @Command(
+            name = "status",
+            description = {
+                "Shows where each topic is, and which clients have joined.",
+                "Exits with 1 if a side cannot be observed."
+            })
+    @Request(route = "GET /migration")
+    static final class Status extends RequestCommand {
+        @Override
+        protected void show(JsonNode status) {
+            String problem = status.path("problem").asText();
+            if (isJson()) {
+                out().println(status);
+            } else if (!status.path("running").asBoolean()) {
+                out().println("No migration is running.");
+            } else {
+                out().printf(
+                                "Migrating from %s to %s.%n%n",
+                                status.path("from").asText(), status.path("nameServers").asText());
+                print(
+                        status.path("topics"),
+                        "topic",
+                        "writesTo",
+                        "stage",
+                        "ordered",
+                        "backlog",
+                        "waitsFor");
+                if (problem.isEmpty()) {
+                    out().println();
+                    print(status.path("clients"), "kind", "group", "clientId", "address", "joined");
+                }
+            }
+            out().flush();
+            if (!problem.isEmpty()) {
+                throw new StartException(problem);
+            }
+        }
+    }
+
+    /** A change with a preview and risks. */
+    abstract static class Checked extends RequestCommand {
+        @Option(
+                names = "--dry-run",
+                description =
+                        "Shows the effect without changing anything. Exits with 1 if the change"
+                                + " would be refused.")
+        boolean isDryRun;
+
+        @Option(
+                names = "--force",
+                description =
+                        "Accepts the risks that --dry-run lists: messages may be missed or"
+                                + " reordered.")
+        boolean force;
+    }
+
+    /** A switch or rollback, which returns once the name servers send producers to the target. */
+    abstract static class Move extends Checked {
+        private static final Duration POLL = Duration.ofSeconds(1);
+        private static final Duration WAIT = Duration.ofMinutes(5);
+
+        @Parameters(
+                paramLabel = "TOPIC",
+                description = "Topic, or a pattern in which * matches any text.")
+        String topic = "";
+
+        @Option(
+                names = "--ordered",
+                description =
+                        "Holds back new messages until the old ones are consumed. Without --force,"
+                                + " this is automatic for a topic that is known to be ordered.")
+        boolean ordered;
+
+        @Override
+        public void run(ApiClient client) {
+            JsonNode plan = send(client);
+            report(this, plan);
+            Set<JsonNode> topics = plan.path("topics").valueStream().collect(Collectors.toSet());
+            long deadlineNs = System.nanoTime() + WAIT.toNanos();
+            while (!isDryRun && isPreparing(client, topics)) {
+                if (System.nanoTime() - deadlineNs > 0) {
+                    throw new StartException(
+                            "The consumers are not ready yet. The move continues; see 'waystation"
+                                    + " migrate status'");
+                }
+                LockSupport.parkNanos(POLL.toNanos());
+            }
+        }
+
+        private static boolean isPreparing(ApiClient client, Set<JsonNode> topics) {
+            return client.get("/migration")
+                    .path("topics")
+                    .valueStream()
+                    .anyMatch(
+                            each ->
+                                    topics.contains(each.path("topic"))
+                                            && each.path("stage").asText().equals("PREPARING"));
+        }
+    }
+
+    @Command(
+            name = "switch",
+            description = {
+                "Sends a topic's new messages to Waystation, while RocketMQ drains.",
+                "Waits up to five minutes for the consumers to be ready."
+            })
+    @Request(route = "POST /migration/switch")
+    static final class Switch extends Move {}
+
+    @Command(
+            name = "rollback",
+            description = {
+                "Sends a topic's new messages to RocketMQ again, while Waystation drains.",
+                "Waits up to five minutes for the consumers to be ready."
+            })
+    @Request(route = "POST /migration/rollback")
+    static final class Rollback extends Move {}
+
+    @Command(
+            name = "finish",
+            description =
+                    "Copies the dead letters, stops serving RocketMQ's routes, and says what"
+                            + " remains there.")
+    @Request(route = "POST /migration/finish")
+    static final class Finish extends Checked {
+        @Override
+        public void run(ApiClient client) {
+            long deadLetters = 0;
+            ObjectNode ending;
+            do {
+                ending = (ObjectNode) send(client);
+                deadLetters += ending.path("deadLetters").asLong();
+            } while (!isDryRun && !ending.path("ended").asBoolean());
+            if (!isJson()) {
+                out().println(
+                                (isDryRun
+                                                ? "Dead letters to copy: "
+                                                : "The migration is finished. Dead letters copied:"
+                                                        + " ")
+                                        + deadLetters
+                                        + ".");
+            }
+            report(this, ending.put("deadLetters", deadLetters));
+        }
+    }
+
+    @Command(
+            name = "cancel",
+            description = "Ends a migration whose topics and applications are back at RocketMQ.")
+    @Request(route = "POST /migration/cancel")
+    static final class Cancel extends Checked {
+        @Override
+        protected void show(JsonNode ending) {
+            report(this, ending);
+        }
+    }
+}

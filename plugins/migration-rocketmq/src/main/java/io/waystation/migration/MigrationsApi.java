@@ -1,0 +1,120 @@
+package io.waystation.migration;
+
+import io.waystation.management.Default;
+import io.waystation.management.Endpoint;
+import io.waystation.migration.assess.Assessment;
+import io.waystation.migration.finish.Ending;
+import io.waystation.migration.move.Move;
+import io.waystation.migration.move.MovePlan;
+import io.waystation.migration.state.Side;
+import io.waystation.migration.state.Source;
+
+/** The HTTP routes that change a migration. */
+public record MigrationsApi(Migrations migrations) {
+
+    record Renamed(boolean restartRequired) {}
+
+    @Endpoint(
+            route = "POST /migration/start",
+            action = "START_MIGRATION",
+            summary =
+                    "Imports a RocketMQ cluster's definitions and serves its routes, or only"
+                            + " assesses it")
+    Assessment start(
+            String from,
+            @Default("") String accessKey,
+            @Default("") String secretKey,
+            @Default("false") boolean tls,
+            @Default("") String authorities,
+            @Default("30") int routeRefreshSeconds,
+            @Default("false") boolean force,
+            @Default("false") boolean preview) {
+        Source source =
+                new Source(
+                        Source.addresses(from),
+                        accessKey,
+                        secretKey,
+                        tls,
+                        authorities,
+                        routeRefreshSeconds);
+        return preview ? migrations.assess(source, force) : migrations.start(source, force);
+    }
+
+    @Endpoint(
+            route = "POST /migration/rename",
+            action = "RENAME_BROKER_GROUP",
+            summary = "Replaces an empty broker group by one whose name RocketMQ does not use")
+    Renamed rename(String group, String name) {
+        return new Renamed(migrations.rename(group, name));
+    }
+
+    @Endpoint(
+            route = "GET /migration/switch",
+            action = "MIGRATE_TOPICS",
+            summary = "Previews a switch")
+    MovePlan previewSwitch(
+            String topic, @Default("false") boolean ordered, @Default("false") boolean force) {
+        return migrations.previewMove(new Move.Request(topic, Side.WAYSTATION, ordered, force));
+    }
+
+    @Endpoint(
+            route = "POST /migration/switch",
+            action = "MIGRATE_TOPICS",
+            summary = "Begins to move the topics that match a pattern to Waystation")
+    MovePlan beginSwitch(
+            String topic, @Default("false") boolean ordered, @Default("false") boolean force) {
+        return migrations.move(new Move.Request(topic, Side.WAYSTATION, ordered, force));
+    }
+
+    @Endpoint(
+            route = "GET /migration/rollback",
+            action = "MIGRATE_TOPICS",
+            summary = "Previews a rollback")
+    MovePlan previewRollback(
+            String topic, @Default("false") boolean ordered, @Default("false") boolean force) {
+        return migrations.previewMove(new Move.Request(topic, Side.ROCKETMQ, ordered, force));
+    }
+
+    @Endpoint(
+            route = "POST /migration/rollback",
+            action = "MIGRATE_TOPICS",
+            summary = "Begins to move the topics that match a pattern to RocketMQ")
+    MovePlan beginRollback(
+            String topic, @Default("false") boolean ordered, @Default("false") boolean force) {
+        return migrations.move(new Move.Request(topic, Side.ROCKETMQ, ordered, force));
+    }
+
+    @Endpoint(
+            route = "GET /migration/finish",
+            action = "END_MIGRATION",
+            summary = "Returns what would remain at RocketMQ")
+    Ending previewFinish(@Default("false") boolean force) {
+        return migrations.previewEnd(Side.WAYSTATION, force);
+    }
+
+    @Endpoint(
+            route = "POST /migration/finish",
+            action = "END_MIGRATION",
+            summary =
+                    "Copies the dead letters and ends the migration. Repeat it until 'ended' is"
+                            + " true")
+    Ending finish(@Default("false") boolean force) {
+        return migrations.end(Side.WAYSTATION, force);
+    }
+
+    @Endpoint(
+            route = "GET /migration/cancel",
+            action = "END_MIGRATION",
+            summary = "Returns what would remain at Waystation")
+    Ending previewCancel(@Default("false") boolean force) {
+        return migrations.previewEnd(Side.ROCKETMQ, force);
+    }
+
+    @Endpoint(
+            route = "POST /migration/cancel",
+            action = "END_MIGRATION",
+            summary = "Ends a migration whose topics and clients are back at RocketMQ")
+    Ending cancel(@Default("false") boolean force) {
+        return migrations.end(Side.ROCKETMQ, force);
+    }
+}

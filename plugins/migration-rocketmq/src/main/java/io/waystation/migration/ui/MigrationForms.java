@@ -1,0 +1,116 @@
+package io.waystation.migration.ui;
+
+import com.vaadin.flow.component.Component;
+import com.vaadin.flow.component.HasHelper;
+import com.vaadin.flow.component.HasLabel;
+import com.vaadin.flow.component.checkbox.Checkbox;
+import com.vaadin.flow.component.html.ListItem;
+import com.vaadin.flow.component.html.UnorderedList;
+import com.vaadin.flow.component.textfield.TextField;
+
+import io.waystation.migration.Migrations;
+import io.waystation.migration.finish.Ending;
+import io.waystation.migration.move.Move;
+import io.waystation.migration.move.MovePlan;
+import io.waystation.migration.state.Side;
+import io.waystation.spi.text.Text;
+import io.waystation.webapp.ui.ConsoleView;
+import io.waystation.webapp.ui.ErrorMessages;
+import io.waystation.webapp.ui.Form;
+import io.waystation.webapp.ui.PlanForm;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The dialogs that move topics and end the migration. */
+record MigrationForms(ConsoleView view) {
+
+    void move(String pattern, Side target) {
+        Migrations migrations = view.operator().feature(Migrations.class);
+        TextField topic = field(new TextField(), "topic");
+        topic.setValue(pattern);
+        Checkbox ordered = field(new Checkbox(), "ordered");
+        Checkbox force = field(new Checkbox(), "force");
+        new PlanForm(
+                        view,
+                        target == Side.WAYSTATION ? "switch-topics" : "roll-back-topics",
+                        topic,
+                        ordered,
+                        force)
+                .open(
+                        () -> {
+                            Move.Request request =
+                                    new Move.Request(
+                                            topic.getValue().strip(),
+                                            target,
+                                            ordered.getValue(),
+                                            force.getValue());
+                            return new PlanForm.Request<>(
+                                    () -> plan(migrations.previewMove(request)),
+                                    () -> migrations.move(request));
+                        },
+                        _ ->
+                                view.showInfo(
+                                        view.getTranslation("migration.moving", target.product())));
+    }
+
+    private static PlanForm.Plan plan(MovePlan move) {
+        return new PlanForm.Plan(
+                move.notes().stream().map(ErrorMessages::translate).toList(), move.obstacles());
+    }
+
+    void end(Side kept) {
+        Migrations migrations = view.operator().feature(Migrations.class);
+        Checkbox force = field(new Checkbox(), "force");
+        new PlanForm(view, kept == Side.WAYSTATION ? "finish-migration" : "cancel-migration", force)
+                .open(
+                        () -> {
+                            boolean isForced = force.getValue();
+                            return new PlanForm.Request<>(
+                                    () -> plan(kept, migrations.previewEnd(kept, isForced)),
+                                    () -> endCompletely(migrations, kept, isForced));
+                        },
+                        ending ->
+                                new Form(view, view.getTranslation("migration.ended"))
+                                        .wide()
+                                        .with(notes(ending.notes()))
+                                        .show("migration.close"));
+    }
+
+    private PlanForm.Plan plan(Side kept, Ending ending) {
+        return new PlanForm.Plan(
+                Stream.concat(
+                                Stream.of(
+                                        view.getTranslation(
+                                                "migration.ends." + kept, ending.deadLetters())),
+                                ending.notes().stream().map(ErrorMessages::translate))
+                        .toList(),
+                ending.obstacles());
+    }
+
+    private static Ending endCompletely(Migrations migrations, Side kept, boolean force) {
+        Ending ending = migrations.end(kept, force);
+        while (!ending.ended()) {
+            ending = migrations.end(kept, force);
+        }
+        return ending;
+    }
+
+    static UnorderedList notes(List<Text> notes) {
+        UnorderedList list = new UnorderedList();
+        list.setId("migration-notes");
+        notes.forEach(note -> list.add(new ListItem(ErrorMessages.translate(note))));
+        return list;
+    }
+
+    /**
+     * Gives a field its id, label and help. The name is that of the API's field, so that errors
+     * find it.
+     */
+    static <F extends Component & HasLabel & HasHelper> F field(F field, String name) {
+        field.setId("migration-" + name);
+        field.setLabel(field.getTranslation("migration.field." + name));
+        field.setHelperText(field.getTranslation("migration.field." + name + ".help"));
+        return field;
+    }
+}

@@ -1,0 +1,180 @@
+package io.waystation.console;
+
+import io.waystation.system.client.ClientVersion;
+import io.waystation.system.client.Outgoing;
+import io.waystation.system.client.Producer;
+import io.waystation.system.client.PushOptions;
+import io.waystation.system.client.Received;
+import io.waystation.system.client.RocketClient;
+import io.waystation.system.server.MigrationSource;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.api.TestInstance;
+
+import java.nio.file.Files;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Migrates from RocketMQ 5.5 to a standalone node with the same broker name, entirely in the
+ * browser.
+ */
+@Tag("full")
+@Tag("migration")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+final class RocketMqMigrationConsoleTest {
+    private static final ClientVersion VERSION = ClientVersion.V5_5_0;
+    private static final PushOptions BILLING =
+            PushOptions.of("billing", "orders").commitEveryMs(500);
+
+    private final Set<String> sent = new HashSet<>();
+    private final Set<String> received = ConcurrentHashMap.newKeySet();
+    @AutoClose private Browser browser;
+    @AutoClose private ConsoleNode node;
+    @AutoClose private MigrationSource source;
+
+    @BeforeAll
+    void start() {
+        Browser.assumeInstalled();
+        source = new MigrationSource(VERSION);
+        source.start("orders", "invoices");
+        node = ConsoleNode.start();
+        browser = Browser.open(node.url(), "en-US");
+        ConsoleNode.setUp(browser, node.home());
+    }
+
+    @AfterEach
+    void checkAuditRecords(TestInfo test) {
+        AuditRecords.check(test, List.of(node.home()));
+    }
+
+    @Test
+    @CarriesOut(
+            view = "Migration",
+            value = {
+                "SEE_MIGRATION",
+                "RENAME_BROKER_GROUP",
+                "START_MIGRATION",
+                "MIGRATE_TOPICS",
+                "END_MIGRATION"
+            })
+    void migratesAnApplication() {
+        browser.go("/plugins");
+        browser.click("#install-migration-rocketmq");
+        browser.seeNotification("Migration");
+        browser.go("/migration");
+        renameBrokerGroup();
+        try (RocketClient old = VERSION.connect(source.server().nameServer(), source.user())) {
+            old.pushConsumer(BILLING, this::receive);
+            sendUntilAt(old.producer("shop"), "broker-a");
+            startMigration();
+            browser.seeText("#migration-clients", "Not joined");
+            browser.seeText("#migration-step", node.nameServer());
+            browser.picture("migration-join");
+            browser.rowAction("#migration-topics", "orders", "switch-topic");
+            browser.seeText("#preview", "would miss its queues");
+            browser.picture("migration-refused");
+        }
+        browser.go("/migration");
+        try (RocketClient joined = VERSION.connect(node.nameServer(), source.user())) {
+            joined.pushConsumer(BILLING, this::receive);
+            Producer producer = joined.producer("shop");
+            sendUntilAt(producer, "broker-a");
+            browser.seeText("#migration-joined", "2 / 2");
+            moveTopics(producer);
+            finish();
+            sendUntilAt(producer, "waystation-a");
+            browser.until("all messages", () -> received.equals(sent));
+        }
+    }
+
+    private void renameBrokerGroup() {
+        assess("not-the-secret");
+        browser.seeText(".form-problem", "keys of a RocketMQ administrator");
+        browser.picture("migration-source");
+        browser.type("#migration-secretKey", MigrationSource.ADMIN_SECRET);
+        browser.click("#submit");
+        browser.seeGone("#migration-from");
+        browser.see("#migration-name");
+        browser.click("#submit");
+        browser.click("#confirm");
+        browser.until(
+                "the restart", () -> Files.exists(node.home().resolve("data/groups/waystation-a")));
+        browser.seeGone("#restarts");
+        browser.seeText("#migration-step", "No migration is running");
+    }
+
+    private void assess(String secretKey) {
+        browser.click("#start-migration");
+        browser.type("#migration-from", source.server().nameServer());
+        browser.type("#migration-routeRefreshSeconds", "1");
+        browser.type("#migration-accessKey", MigrationSource.ADMIN);
+        browser.type("#migration-secretKey", secretKey);
+        browser.click("#submit");
+    }
+
+    private void startMigration() {
+        assess(MigrationSource.ADMIN_SECRET);
+        browser.seeGone("#migration-from");
+        browser.seeText("#migration-items", "shop-user");
+        browser.seeText("#migration-notes", "Topics: 2");
+        browser.picture("migration-assessment");
+        browser.click("#submit");
+        browser.seeText("#migration-items", "Imported");
+        browser.click("#submit");
+        browser.seeGone("#migration-items");
+    }
+
+    private void moveTopics(Producer producer) {
+        browser.rowAction("#migration-topics", "orders", "switch-topic");
+        submit("New messages of orders go to Waystation");
+        sendUntilAt(producer, "waystation-a");
+        browser.rowAction("#migration-topics", "orders", "roll-back-topic");
+        submit("New messages of orders go to RocketMQ");
+        sendUntilAt(producer, "broker-a");
+        browser.click("#switch-topics");
+        submit("invoices, orders");
+        sendUntilAt(producer, "waystation-a");
+        browser.picture("migration");
+        browser.seeText("#migration-settled", "2 / 2");
+    }
+
+    private void finish() {
+        browser.click("#finish-migration");
+        submit("Dead letters to copy: 0");
+        browser.seeText("#migration-notes", "cannot be known");
+        browser.click("#submit");
+        browser.seeText("#migration-step", "No migration is running");
+    }
+
+    private void submit(String preview) {
+        browser.seeText("#preview", preview);
+        browser.click("#submit");
+        browser.seeGone("#preview");
+    }
+
+    private boolean receive(Received message) {
+        received.add(message.body());
+        return true;
+    }
+
+    private void sendUntilAt(Producer producer, String broker) {
+        browser.until(
+                "a send to " + broker,
+                () -> {
+                    String body = "order " + sent.size();
+                    sent.add(body);
+                    return producer.send(Outgoing.of("orders", body))
+                            .queue()
+                            .broker()
+                            .equals(broker);
+                });
+    }
+}
