@@ -23,6 +23,7 @@ final class Marks {
 
     private static final String REASON = "WaystationAsideReason";
     private static final String RETRIES = "WaystationAsideRetries";
+    private static final String ROUTE = "WaystationAsideRoute";
     private static final String EXPIRATION = "WaystationAsideExpiration";
 
     private Marks() {}
@@ -44,13 +45,27 @@ final class Marks {
     static Map<String, Object> aside(
             Bridge bridge, String reason, long expiration, boolean isRetriable) {
         return isRetriable
-                ? Map.of(REASON, reason, EXPIRATION, expiration, RETRIES, bridge.retries())
+                ? Map.of(
+                        REASON,
+                        reason,
+                        EXPIRATION,
+                        expiration,
+                        RETRIES,
+                        bridge.retries(),
+                        ROUTE,
+                        route(bridge))
                 : Map.of(REASON, reason);
     }
 
     /** Returns a selector for the messages that were set aside before the latest retry. */
     static String dueForRetry(Bridge bridge) {
-        return RETRIES + " < " + bridge.retries();
+        return "%s <> %s AND %s = '%s'"
+                .formatted(RETRIES, bridge.retries(), ROUTE, route(bridge).replace("'", "''"));
+    }
+
+    /** An aside queue outlives its bridge, and another bridge may get the same name. */
+    private static String route(Bridge bridge) {
+        return bridge.kind() + " " + crossing(bridge, bridge.movesInbound());
     }
 
     /** Turns an envelope into one for the bridge's aside queue, where it does not expire. */
@@ -67,6 +82,7 @@ final class Marks {
         Map<String, @Nullable Object> properties = properties(envelope);
         properties.remove(REASON);
         properties.remove(RETRIES);
+        properties.remove(ROUTE);
         if (properties.remove(EXPIRATION) instanceof Long expiration) {
             envelope.with(JmsField.EXPIRATION, expiration);
         }

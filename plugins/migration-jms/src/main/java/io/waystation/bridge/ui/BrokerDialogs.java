@@ -138,6 +138,12 @@ record BrokerDialogs(ConsoleView view) {
                                                                 file, ErrorMessages.text(view, e))),
                                 (file, e) -> refuse.accept(file, ErrorMessages.text(view, e))));
         upload.setId("upload");
+        // The field's tick means only that a file has arrived, so the grid alone lists finished
+        // files.
+        upload.getElement()
+                .executeJs(
+                        "this.addEventListener('upload-success', e => this.files ="
+                            + " this.files.filter(file => file !== e.detail.file))");
         upload.setUploadButton(new Button(view.getTranslation("bridges.upload")));
         upload.setDropLabel(new Span(view.getTranslation("bridges.drop")));
         upload.setMaxFileSize(PluginFile.BYTES_MAX);

@@ -35,7 +35,7 @@ final class BridgeFailoverTest extends BridgeFixture {
     }
 
     @Test
-    void continuesAfterAKillOfTheMasterAndOnANodeThatJoinedLater() throws Exception {
+    void continuesAfterAKillOfTheMaster() throws Exception {
 
         try (Application activemq = brokers.get(Vendor.ACTIVEMQ).connect();
                 Application artemis = brokers.get(Vendor.ARTEMIS).connect();
@@ -70,14 +70,21 @@ final class BridgeFailoverTest extends BridgeFixture {
             Exchange.completeAll(exchanges);
 
             cluster.nodes().restart(master, TestCluster.TIMEOUT);
-            String joined = cluster.nodes().add(TestCluster.TIMEOUT);
-            admin.api().post("/broker-groups/g1/add-replica", Map.of("node", joined));
-            cluster.nodes().handOver("g1", joined, TestCluster.TIMEOUT);
-            for (Vendor vendor : Vendor.values()) {
-                admin.await(vendor.id() + "-in", "node", joined);
-                remote.get(vendor).send(vendor.id() + "-in", "later");
-                assertEquals("later", ours.text(vendor.id() + "-in"));
-            }
+        }
+    }
+
+    @Test
+    void runsOnANodeThatJoinedAfterTheUpload() throws Exception {
+        String in = admin.bridge(Vendor.ACTIVEMQ, "INBOUND", "joined");
+        String joined = cluster.nodes().add(TestCluster.TIMEOUT);
+        admin.api().post("/broker-groups/g1/add-replica", Map.of("node", joined));
+        cluster.nodes().handOver("g1", joined, TestCluster.TIMEOUT);
+        admin.await(in, "node", joined);
+        try (Application theirs = brokers.get(Vendor.ACTIVEMQ).connect();
+                Application ours = connect()) {
+            theirs.send(in, "later");
+            assertEquals("later", ours.text(in));
+            assertEquals(joined, admin.await(in, "moved", 1).path("node").asText());
         }
     }
 

@@ -327,6 +327,23 @@ final class BridgeTest extends BridgeFixture {
         }
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void aPartlyStoredBatchIsNotRepeated(Vendor vendor) throws Exception {
+        String name = vendor.id() + "-partly";
+        try (Application theirs = brokers.get(vendor).connect();
+                Application ours = connect()) {
+            admin.limit(name, 7);
+            theirs.sendNumbers(name, 0, 50);
+            admin.create(name, vendor.id(), "INBOUND", Map.of());
+            admin.await(name, "state", "BLOCKED");
+            admin.control(name, "pause");
+            admin.limit(name, 0);
+            admin.control(name, "resume");
+            ours.expectNumbers(name, 0, 50);
+        }
+    }
+
     @Test
     void aMessageThatTheRemoteBrokerRefusesBlocksNothing() throws Exception {
         String name = admin.bridge(Vendor.ARTEMIS, "OUTBOUND", "refused");
