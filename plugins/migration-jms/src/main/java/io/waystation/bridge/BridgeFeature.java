@@ -68,13 +68,21 @@ public final class BridgeFeature implements ManagementFeature {
     private static boolean isMirror(NodeServices node) {
         BundleContext container = node.get(BundleContext.class);
         String site = node.get(SiteConfigurations.class).current().site();
+        if (site.isEmpty()) {
+            return false;
+        }
         GroupName home = node.get(ClusterTopology.class).current().jmsHome();
-        return !site.isEmpty()
-                && Optional.ofNullable(container.getServiceReference(DisasterRecovery.class))
+        // A standalone node has no topology, so all of its groups decide.
+        List<String> mirrors =
+                Optional.ofNullable(container.getServiceReference(DisasterRecovery.class))
                         .map(container::getService)
                         .map(DisasterRecovery::lastStatus)
                         .orElse(List.of())
                         .stream()
-                        .anyMatch(link -> link.group().equals(home) && link.mirror().equals(site));
+                        .filter(link -> home == null || link.group().equals(home))
+                        .map(DisasterRecovery.LinkState::mirror)
+                        .distinct()
+                        .toList();
+        return mirrors.equals(List.of(site));
     }
 }
