@@ -336,11 +336,13 @@ final class RocketMqMigrationTest {
                                         .toString()
                                         .contains("MIGRATION_BLOCKED")));
         awaitWrites(HERE);
+        assertEquals(List.of(), shop.failedSends);
         source.server().start();
     }
 
     private void finish(String poison) {
         awaitFinishable();
+        shop.failedSends.clear();
         Outgoing late = Outgoing.of(PUSH, "late");
         sendAtSource(
                 version == ClientVersion.V4_9_8
