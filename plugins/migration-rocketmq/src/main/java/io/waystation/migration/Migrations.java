@@ -153,7 +153,7 @@ public final class Migrations {
             throw Reason.INVALID.because(
                     "MIGRATION_NO_CONTROLLER",
                     "These nodes share only their name servers, and could not share a migration."
-                        + " Set cluster.nodes first");
+                            + " Set cluster.nodes first");
         }
         try (Link link = links.open(source.checked())) {
             Survey survey =

@@ -80,7 +80,7 @@ final class OutboundLane extends Lane {
             setAside(
                     batch.getFirst(),
                     "The remote broker dropped the connection each time that it was sent this"
-                        + " message. It may be too large");
+                            + " message. It may be too large");
         } else {
             move(batch);
         }

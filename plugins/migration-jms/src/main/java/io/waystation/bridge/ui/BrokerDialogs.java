@@ -143,7 +143,7 @@ record BrokerDialogs(ConsoleView view) {
         upload.getElement()
                 .executeJs(
                         "this.addEventListener('upload-success', e => this.files ="
-                            + " this.files.filter(file => file !== e.detail.file))");
+                                + " this.files.filter(file => file !== e.detail.file))");
         upload.setUploadButton(new Button(view.getTranslation("bridges.upload")));
         upload.setDropLabel(new Span(view.getTranslation("bridges.drop")));
         upload.setMaxFileSize(PluginFile.BYTES_MAX);

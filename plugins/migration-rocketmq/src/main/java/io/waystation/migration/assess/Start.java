@@ -149,8 +149,8 @@ public final class Start {
                     Text.of(
                             "MIGRATION_ACCESS_CONTROL",
                             "RocketMQ has access control, so keys must be valid on both sides. The"
-                                + " import does not turn it on here; see Applications > Client"
-                                + " users"));
+                                    + " import does not turn it on here; see Applications > Client"
+                                    + " users"));
         }
         findings.requireDistinctNames(survey);
         checkTopics(store.latest());

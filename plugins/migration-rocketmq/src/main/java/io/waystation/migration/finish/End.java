@@ -247,7 +247,7 @@ public final class End {
                     Text.of(
                             "MIGRATION_HIDDEN_REMAIN",
                             "Topics {0} have unconsumed messages at Waystation. Switch them and"
-                                + " roll them back, to deliver these",
+                                    + " roll them back, to deliver these",
                             Findings.brief(hidden)));
         }
         findings.note(

@@ -79,7 +79,7 @@ final class RemoteBrokerCommand extends CommandGroup {
                 paramLabel = "CLASS",
                 description =
                         "Connection factory class. Default: that of ActiveMQ Classic, Artemis or"
-                            + " IBM MQ.")
+                                + " IBM MQ.")
         @Nullable String factoryClass;
 
         @Option(
@@ -107,7 +107,7 @@ final class RemoteBrokerCommand extends CommandGroup {
             name = "upload",
             description =
                     "Copies the client's jars, or a key store, to all nodes. The jars run with the"
-                        + " rights of the node.")
+                            + " rights of the node.")
     static final class Upload extends ConsoleCommand {
         @Parameters(index = "0", paramLabel = "BROKER", description = "Name of the remote broker.")
         private String name = "";

@@ -125,7 +125,7 @@ public final class ClusterPlugins {
                     Text.of(
                             "PLUGIN_OPTIONAL",
                             "Every node already has the jar of {0}. Install it by that name,"
-                                + " without an upload",
+                                    + " without an upload",
                             file.symbolicName()));
         } else if (local.installed().isShipped(file.symbolicName())) {
             obstacles.add(shipped(file.symbolicName()));

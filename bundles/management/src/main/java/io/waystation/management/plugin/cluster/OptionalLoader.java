@@ -176,7 +176,7 @@ final class OptionalLoader implements AutoCloseable {
                                     Reason.FAILED.because(
                                             "PLUGIN_JAR_MISSING",
                                             "{0} has no jar of {1}. Reinstall the package on this"
-                                                + " node",
+                                                    + " node",
                                             directory,
                                             plugin.symbolicName()));
         }

@@ -74,7 +74,7 @@ public enum OptionalPlugin {
         return Reason.NOT_FOUND.because(
                 "PLUGIN_REQUIRED",
                 "The plugin {0} is not installed. Install it with 'waystation plugin install {0}',"
-                    + " or under Cluster > Plugins in the console",
+                        + " or under Cluster > Plugins in the console",
                 symbolicName);
     }
 
@@ -82,7 +82,7 @@ public enum OptionalPlugin {
         return Reason.FAILED.because(
                 "PLUGIN_INACTIVE",
                 "The plugin {0} is starting, stopped or has failed on node {1}; see 'waystation"
-                    + " plugin list'",
+                        + " plugin list'",
                 symbolicName,
                 node);
     }

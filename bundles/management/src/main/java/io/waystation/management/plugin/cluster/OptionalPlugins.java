@@ -66,7 +66,7 @@ public final class OptionalPlugins {
             action = "INSTALL_PLUGIN",
             summary =
                     "Installs an optional plugin on all nodes; an unreachable node does so when it"
-                        + " returns")
+                            + " returns")
     public OptionalPluginStatus install(String name) {
         return context.apply(
                 Plugins.INSTALL_PLUGIN,
@@ -118,7 +118,7 @@ public final class OptionalPlugins {
             throw Reason.FAILED.because(
                     "PLUGIN_STATE_LOCKED",
                     "This node cannot decrypt the plugin's state; see Security > Secrets in the"
-                        + " console");
+                            + " console");
         }
         ManagementException.requireNone(
                 running.find(plugin.symbolicName())
