@@ -342,7 +342,6 @@ final class RocketMqMigrationTest {
 
     private void finish(String poison) {
         awaitFinishable();
-        shop.failedSends.clear();
         Outgoing late = Outgoing.of(PUSH, "late");
         sendAtSource(
                 version == ClientVersion.V4_9_8
