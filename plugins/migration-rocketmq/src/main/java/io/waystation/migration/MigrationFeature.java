@@ -1,7 +1,6 @@
 package io.waystation.migration;
 
 import io.waystation.controller.KeyValues;
-import io.waystation.management.acl.NodeAccess;
 import io.waystation.management.connect.Cluster;
 import io.waystation.management.feature.Duty;
 import io.waystation.management.feature.ManagementFeature;
@@ -29,12 +28,8 @@ public final class MigrationFeature implements ManagementFeature {
     public void start(NodeServices node) {
         MigrationStore store = node.add(new MigrationStore(node.get(KeyValueCache.class)));
         node.onStop(store.follow());
-        Links links =
-                node.add(
-                        new Links(
-                                node.get(Cluster.class),
-                                node.get(NodeAccess.class),
-                                node.get(ClusterTopology.class)));
+        Links links = node.add(new Links(node.get(Cluster.class), node.get(ClusterTopology.class)));
+
         node.onStop(links::close);
         node.publish(RouteOverlay.class, new MergedRoutes(store, links));
         MoveDriver driver =

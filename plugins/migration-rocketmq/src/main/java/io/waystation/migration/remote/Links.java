@@ -1,13 +1,11 @@
 package io.waystation.migration.remote;
 
-import io.waystation.management.acl.NodeAccess;
 import io.waystation.management.connect.Cluster;
 import io.waystation.management.outbound.ClientTls;
 import io.waystation.migration.state.Migration;
 import io.waystation.migration.state.Side;
 import io.waystation.migration.state.Source;
 import io.waystation.spi.GroupName;
-import io.waystation.spi.tls.NodeTls;
 import io.waystation.spi.topology.ClusterTopology;
 import io.waystation.wire.Credentials;
 import io.waystation.wire.RemotingCommand;
@@ -28,21 +26,14 @@ public final class Links implements AutoCloseable {
     private @Nullable Source source;
     private @Nullable Link toSource;
 
-    public Links(Cluster cluster, NodeAccess access, ClusterTopology topology) {
+    public Links(Cluster cluster, ClusterTopology topology) {
         this.topology = topology;
-        NodeTls tls = cluster.tls();
         own =
                 new Link(
                         Side.WAYSTATION,
                         () -> Source.addresses(cluster.nameServers()),
                         threads,
-                        new RemotingOptions()
-                                .credentials(access::own)
-                                .tls(
-                                        TlsOptions.dynamic(
-                                                tls::isEnabled,
-                                                tls::isEnforced,
-                                                () -> access.certificates().clientContext(tls))));
+                        cluster.remotingOptions());
     }
 
     /** Creates a link to a source that is not stored yet. The caller closes it. */
