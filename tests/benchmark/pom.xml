@@ -11,7 +11,7 @@
   </parent>
   <artifactId>waystation-benchmark</artifactId>
   <name>Waystation benchmark</name>
-  <description>A RocketMQ and a node in turn under the same client; never shipped. Run it by tests/benchmark/run</description>
+  <description>Comparisons with peers and other builds, and measurements of limits; never shipped</description>
 
   <dependencies>
     <dependency>
@@ -127,6 +127,12 @@
       <groupId>org.hdrhistogram</groupId>
       <artifactId>HdrHistogram</artifactId>
       <version>2.2.2</version>
+    </dependency>
+    <dependency>
+      <groupId>tools.profiler</groupId>
+      <artifactId>async-profiler</artifactId>
+      <version>4.6</version>
+      <scope>runtime</scope>
     </dependency>
   </dependencies>
 

@@ -1,6 +1,11 @@
 package io.waystation.benchmark;
 
-import io.waystation.benchmark.SendLoad.Outcome;
+import io.waystation.benchmark.driver.Clients;
+import io.waystation.benchmark.load.Mode;
+import io.waystation.benchmark.load.Outcome;
+import io.waystation.benchmark.load.SendLoad;
+import io.waystation.benchmark.load.Waits;
+import io.waystation.store.lmdb.env.Directories;
 import io.waystation.system.server.MessageServer;
 import io.waystation.system.server.ProcessCost;
 import io.waystation.system.server.ServerKind;
@@ -15,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
 
 /**
@@ -44,7 +50,7 @@ final class ColdBacklogRun {
         try {
             server.start();
             Clients.createTopic(producer, BACKLOG);
-            Outcome filled = new SendLoad(producer, BACKLOG).fill(backlog);
+            Outcome filled = Clients.load(producer, List.of(BACKLOG)).fill(Mode.BATCH_32, backlog);
             if (filled.acknowledged() < backlog) {
                 throw new IllegalStateException("backlog not filled: " + filled);
             }
@@ -56,16 +62,15 @@ final class ColdBacklogRun {
         } finally {
             producer.shutdown();
             server.close();
-            Session.delete(server.directory());
+            Directories.delete(server.directory());
         }
     }
 
     private void measure(DefaultMQProducer producer, int backlog) {
         Clients.createTopic(producer, LIVE);
-        SendLoad live = new SendLoad(producer, LIVE);
-        ReceiveLoad reader = new ReceiveLoad(server.nameServer(), producer);
+        SendLoad live = Clients.load(producer, List.of(LIVE));
         long sent = live.run(mode, settle).acknowledged();
-        reader.backlog("G-warm-up", LIVE, (int) Math.min(sent, WARM_UP_MESSAGES_MAX));
+        consume("G-warm-up", LIVE, (int) Math.min(sent, WARM_UP_MESSAGES_MAX));
         LoadInterval.printHeader("the producer");
         LoadInterval.measure(cost, () -> live.run(mode, measured)).print("alone");
         for (String cache : List.of("cold", "warm")) {
@@ -76,9 +81,7 @@ final class ColdBacklogRun {
                             () -> {
                                 CompletableFuture<Outcome> unused =
                                         read.completeAsync(
-                                                () ->
-                                                        reader.backlog(
-                                                                "G-" + cache, BACKLOG, backlog));
+                                                () -> consume("G-" + cache, BACKLOG, backlog));
                                 return live.runUntil(mode, read::isDone);
                             });
             interval.print(
@@ -87,6 +90,32 @@ final class ColdBacklogRun {
                             "beside %.0f msg/s from a %s cache",
                             read.join().perSecond(),
                             cache));
+        }
+    }
+
+    /** Consumes stored messages with a new group. The time begins at the first one. */
+    private Outcome consume(String group, String topic, int count) {
+        CountDownLatch first = new CountDownLatch(1);
+        CountDownLatch left = new CountDownLatch(count);
+        var consumer =
+                Clients.consumer(
+                        server.nameServer(),
+                        group,
+                        topic,
+                        _ -> {
+                            first.countDown();
+                            left.countDown();
+                        });
+        try {
+            Waits.await(first);
+            long startNs = System.nanoTime();
+            Waits.await(left);
+            return Outcome.since(startNs, count);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException(e);
+        } finally {
+            consumer.shutdown();
         }
     }
 

@@ -3,7 +3,9 @@ package io.waystation.benchmark;
 import com.sun.tools.attach.AttachNotSupportedException;
 
 import io.waystation.benchmark.ReplicationSetup.Running;
-import io.waystation.system.server.ServerSettings.Flush;
+import io.waystation.benchmark.load.Mode;
+import io.waystation.benchmark.load.Outcome;
+import io.waystation.benchmark.load.SendLoad;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -54,7 +56,7 @@ final class CountsRun implements Callable<Integer> {
                         + " allocated, KiB |");
         System.out.println("|---".repeat(8) + "|");
         for (ReplicationSetup setup : servers) {
-            try (Running running = setup.start(Flush.SYNC)) {
+            try (Running running = setup.start()) {
                 running.send(List.of("T-counts"), load -> measure(setup, running.pids(), load));
             }
         }
@@ -78,7 +80,7 @@ final class CountsRun implements Callable<Integer> {
 
     private String row(long pid, SendLoad load, Mode mode) {
         AtomicBoolean isDone = new AtomicBoolean();
-        CompletableFuture<SendLoad.Outcome> sending;
+        CompletableFuture<Outcome> sending;
         ProcessCounts counts;
         try (JMXConnector jvm = ProcessCounts.connect(pid)) {
             sending = CompletableFuture.supplyAsync(() -> load.runUntil(mode, isDone::get));
@@ -88,7 +90,7 @@ final class CountsRun implements Callable<Integer> {
         } finally {
             isDone.set(true);
         }
-        SendLoad.Outcome outcome = sending.join();
+        Outcome outcome = sending.join();
         // The load and the allocations also cover the time in which perf starts and ends.
         double counted = outcome.perSecond() * seconds;
         return String.format(

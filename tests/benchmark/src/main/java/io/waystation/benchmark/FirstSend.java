@@ -1,5 +1,6 @@
 package io.waystation.benchmark;
 
+import io.waystation.benchmark.load.SendLoad;
 import io.waystation.system.server.MessageServer;
 
 import org.apache.rocketmq.client.producer.DefaultMQProducer;

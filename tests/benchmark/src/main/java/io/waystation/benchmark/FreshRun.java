@@ -1,8 +1,9 @@
 package io.waystation.benchmark;
 
 import io.waystation.benchmark.ReplicationSetup.Running;
-import io.waystation.benchmark.SendLoad.Outcome;
-import io.waystation.system.server.ServerSettings.Flush;
+import io.waystation.benchmark.load.Mode;
+import io.waystation.benchmark.load.Outcome;
+import io.waystation.benchmark.load.SendLoad;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -65,15 +66,15 @@ final class FreshRun implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (clientWarmUpSeconds > 0) {
-            try (Running node = ReplicationSetup.NODE.start(Flush.SYNC)) {
+            try (Running node = ReplicationSetup.NODE.start()) {
                 node.send(
                         List.of(TOPIC),
                         load -> load.run(mode, Duration.ofSeconds(clientWarmUpSeconds)));
             }
         }
         for (ReplicationSetup setup : servers) {
-            try (Running running = setup.start(Flush.SYNC, REPLICAS)) {
-                LoadInterval.printHeader(setup + ", " + mode.title());
+            try (Running running = setup.start(REPLICAS)) {
+                LoadInterval.printHeader(setup + ", " + mode);
                 running.send(List.of(TOPIC), load -> measure(running, load));
             }
         }

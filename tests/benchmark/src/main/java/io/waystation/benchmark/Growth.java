@@ -1,7 +1,9 @@
 package io.waystation.benchmark;
 
 import io.waystation.benchmark.ReplicationSetup.Running;
-import io.waystation.system.server.ServerSettings.Flush;
+import io.waystation.benchmark.driver.Clients;
+import io.waystation.benchmark.load.Mode;
+import io.waystation.benchmark.load.SendLoad;
 
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
 
@@ -18,14 +20,14 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The {@code growth} command, which shows how cost changes with time, data, groups and topics. */
+/** The {@code growth} command, which shows how cost changes with time, data and topics. */
 @Command(
         name = "growth",
         mixinStandardHelpOptions = true,
         showDefaultValues = true,
         description =
-                "Measures how throughput, latency, memory and threads change with time, data,"
-                        + " broker groups and topics. Nothing else should run on the machine.")
+                "Measures how throughput, latency, memory and threads change with time, data"
+                        + " and topics. Nothing else should run on the machine.")
 final class Growth {
     private static final String TOPIC = "T-growth";
     private static final int SEGMENTS_RETAINED = 4;
@@ -73,7 +75,6 @@ final class Growth {
                 ReplicationSetup.nodes(
                         "sync",
                         2,
-                        1,
                         "broker.retention.bytes=" + bytes,
                         "store.segment.bytes=" + bytes / SEGMENTS_RETAINED)) {
             LoadInterval.printHeader("both nodes");
@@ -128,35 +129,6 @@ final class Growth {
     @Command(
             mixinStandardHelpOptions = true,
             showDefaultValues = true,
-            description = "One topic that is spread over the broker groups of a cluster.")
-    void groups(
-            @Option(
-                            names = "--counts",
-                            split = ",",
-                            defaultValue = "1,3,30",
-                            description = "Numbers of groups.")
-                    List<Integer> counts,
-            @Option(names = "--nodes", defaultValue = "1", description = "Number of nodes.")
-                    int nodes,
-            @Option(
-                            names = "--strategy",
-                            defaultValue = "sync",
-                            description = "Replication strategy.")
-                    String strategy)
-            throws IOException, InterruptedException {
-        LoadInterval.printHeader("broker groups");
-        for (int count : counts) {
-            try (Running running =
-                    ReplicationSetup.nodes(
-                            strategy, nodes, count, "broker.minInSync=" + Math.min(nodes, 2))) {
-                settleAndMeasure(running, List.of(TOPIC), count);
-            }
-        }
-    }
-
-    @Command(
-            mixinStandardHelpOptions = true,
-            showDefaultValues = true,
             description = "Sends to randomly chosen topics of eight queues.")
     void topics(
             @Option(
@@ -173,7 +145,7 @@ final class Growth {
             throws IOException, InterruptedException {
         LoadInterval.printHeader("topics");
         for (int count : counts) {
-            try (Running running = setup.start(Flush.SYNC)) {
+            try (Running running = setup.start()) {
                 settleAndMeasure(
                         running, IntStream.range(0, count).mapToObj(i -> "T-" + i).toList(), count);
             }

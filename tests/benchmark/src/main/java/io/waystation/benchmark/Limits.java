@@ -13,7 +13,7 @@ import java.util.List;
  */
 @Command(
         name = "limits",
-        subcommands = {FreshRun.class, IdleRun.class, CountsRun.class},
+        subcommands = {FreshRun.class, CountsRun.class},
         mixinStandardHelpOptions = true,
         description =
                 "Measures a node with its shipped flags: start time and resource use when idle,"
@@ -79,7 +79,7 @@ final class Limits {
 
     @Command(
             mixinStandardHelpOptions = true,
-            description = "The cost of TLS, metrics scrapes and 10,000 idle connections.")
+            description = "The cost of metrics scrapes and 10,000 idle connections.")
     int overhead(@Option(names = "--seconds", defaultValue = "8") int seconds) throws Exception {
         new OverheadRun(Duration.ofSeconds(seconds)).run();
         return 0;

@@ -1,5 +1,7 @@
 package io.waystation.benchmark;
 
+import io.waystation.benchmark.load.SendLoad;
+
 import org.lmdbjava.Dbi;
 import org.lmdbjava.DbiFlags;
 import org.lmdbjava.Env;

@@ -1,6 +1,6 @@
 package io.waystation.benchmark;
 
-import io.waystation.benchmark.SendLoad.Outcome;
+import io.waystation.benchmark.load.Outcome;
 import io.waystation.system.server.ProcessCost;
 
 import java.util.Locale;

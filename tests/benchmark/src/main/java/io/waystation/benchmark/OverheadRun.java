@@ -1,12 +1,13 @@
 package io.waystation.benchmark;
 
-import io.waystation.apiclient.LocalTrust;
+import io.waystation.benchmark.load.SendLoad;
 import io.waystation.client.ClientOptions;
 import io.waystation.client.Message;
 import io.waystation.client.Producer;
 import io.waystation.client.ProducerOptions;
 import io.waystation.client.Waystation;
 import io.waystation.drill.cluster.FreePorts;
+import io.waystation.store.lmdb.env.Directories;
 import io.waystation.system.server.MessageServer;
 import io.waystation.system.server.ProcessCost;
 import io.waystation.system.server.ServerKind;
@@ -26,12 +27,12 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/** Measures and prints the overhead of TLS, metrics scrapes and idle connections on one node. */
+/** Measures and prints the overhead of metrics scrapes and idle connections on one node. */
 final class OverheadRun {
     private static final int THREADS = 16;
     private static final int SCRAPES = 100;
     private static final int IDLE_CONNECTIONS = 10_000;
-    private static final Duration SLICE = Duration.ofMillis(500);
+    private static final int WARM_UP_PERIODS = 8;
     private static final byte[] BODY = new byte[SendLoad.BODY_BYTES];
 
     private final int consolePort = FreePorts.allocate(1);
@@ -39,7 +40,7 @@ final class OverheadRun {
             ServerKind.WAYSTATION.create(
                     ServerSettings.defaults()
                             .asShipped()
-                            .with(List.of("tls.mode=permissive", "console.port=" + consolePort)));
+                            .with(List.of("console.port=" + consolePort)));
     private final ProcessCost cost = new ProcessCost(server::pids);
     private final Duration duration;
 
@@ -52,41 +53,17 @@ final class OverheadRun {
             server.start();
             measure();
         } finally {
-            Session.delete(server.directory());
+            Directories.delete(server.directory());
         }
     }
 
     private void measure() throws Exception {
-        LocalTrust trust = LocalTrust.of(server.directory().resolve("data"));
-        try (Waystation plainClient = Waystation.connect(ClientOptions.of(server.nameServer()));
-                Waystation tlsClient =
-                        Waystation.connect(
-                                ClientOptions.of(server.nameServer()).tls(trust.clientTls()))) {
-            Producer plain = plainClient.producer(ProducerOptions.group("P-plain"));
-            Producer tls = tlsClient.producer(ProducerOptions.group("P-tls"));
-            // Run the comparison twice for each thread count. The first two runs only serve as the
-            // warm-up.
-            for (int threads : List.of(THREADS, 1, THREADS, 1)) {
-                compareTls(plain, tls, threads);
-            }
+        try (Waystation client = Waystation.connect(ClientOptions.of(server.nameServer()))) {
+            Producer producer = client.producer(ProducerOptions.group("P-plain"));
+            sendRate(producer, THREADS, duration.multipliedBy(WARM_UP_PERIODS));
             measureScrapes();
-            compareIdleConnections(plain);
+            compareIdleConnections(producer);
         }
-    }
-
-    /**
-     * Compares plaintext and TLS throughput in short alternating intervals, so that noise affects
-     * both equally.
-     */
-    private void compareTls(Producer plain, Producer tls, int threads) throws Exception {
-        long slices = duration.dividedBy(SLICE);
-        double plainRate = 0;
-        double tlsRate = 0;
-        for (long i = 0; i < slices; i++) {
-            plainRate += sendRate(plain, threads, SLICE) / slices;
-            tlsRate += sendRate(tls, threads, SLICE) / slices;
-        }
-        print("TLS, " + threads + " threads", plainRate, tlsRate);
     }
 
     private void measureScrapes() throws IOException {

@@ -1,5 +1,9 @@
 package io.waystation.benchmark;
 
+import io.waystation.benchmark.driver.Clients;
+import io.waystation.benchmark.load.Mode;
+import io.waystation.benchmark.load.Outcome;
+import io.waystation.store.lmdb.env.Directories;
 import io.waystation.system.server.MessageServer;
 import io.waystation.system.server.ProcessCost;
 import io.waystation.system.server.ServerKind;
@@ -75,12 +79,12 @@ final class StartRun {
         } finally {
             producer.shutdown();
             server.close();
-            Session.delete(server.directory());
+            Directories.delete(server.directory());
         }
     }
 
     private static void fill(DefaultMQProducer producer, int count) {
-        SendLoad.Outcome filled = new SendLoad(producer, TOPIC).fill(count);
+        Outcome filled = Clients.load(producer, List.of(TOPIC)).fill(Mode.BATCH_32, count);
         if (filled.acknowledged() < count) {
             throw new IllegalStateException("backlog not filled: " + filled);
         }

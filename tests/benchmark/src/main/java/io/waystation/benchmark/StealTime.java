@@ -11,11 +11,11 @@ import java.util.stream.Stream;
  * A reading of the CPU time that the hypervisor has withheld from this machine. Two measurements
  * are comparable only if they lost a similar share.
  */
-record StealTime(long stolenTicks, long totalTicks) {
+public record StealTime(long stolenTicks, long totalTicks) {
     /** The fields of {@code /proc/stat} up to the steal time. Later ones are included in these. */
     private static final int FIELDS = 8;
 
-    static StealTime now() {
+    public static StealTime now() {
         try {
             String allCores = Files.readAllLines(Path.of("/proc/stat")).getFirst();
             long[] ticks =
@@ -30,7 +30,7 @@ record StealTime(long stolenTicks, long totalTicks) {
         }
     }
 
-    double percentSince(StealTime before) {
+    public double percentSince(StealTime before) {
         return 100.0 * (stolenTicks - before.stolenTicks) / (totalTicks - before.totalTicks);
     }
 }

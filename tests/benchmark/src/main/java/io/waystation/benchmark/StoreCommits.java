@@ -1,5 +1,6 @@
 package io.waystation.benchmark;
 
+import io.waystation.benchmark.load.SendLoad;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;

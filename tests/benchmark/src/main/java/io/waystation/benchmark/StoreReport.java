@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 
 /** Collects the results of a store benchmark and writes them as a Markdown table and as JSON. */
 final class StoreReport {
@@ -37,19 +38,23 @@ final class StoreReport {
                 .append(" | waited for LMDB | device bytes / payload |\n")
                 .append("|---|---|---|---|---|---|---|---|---|---|---|\n");
         for (CommitFigure figure : figures) {
-            Report.row(
-                    text,
-                    figure.store(),
-                    Integer.toString(figure.batch()),
-                    Report.number(figure.seconds(), 0),
-                    Report.number(figure.perSecond(), 0),
-                    Report.number(figure.p50Us(), 0),
-                    Report.number(figure.p99Us(), 0),
-                    Report.number(figure.p999Us(), 0),
-                    Report.number(figure.p9999Us(), 0),
-                    Report.number(figure.maxUs(), 0),
-                    Report.number(figure.waitedPercent(), 1) + " %",
-                    Report.number(figure.devicePerPayload(), 2));
+            text.append(
+                    String.format(
+                                    Locale.ROOT,
+                                    "| %s | %d | %.0f | %,.0f | %,.0f | %,.0f | %,.0f | %,.0f |"
+                                        + " %,.0f | %.1f %% | %.2f |%n",
+                                    figure.store(),
+                                    figure.batch(),
+                                    figure.seconds(),
+                                    figure.perSecond(),
+                                    figure.p50Us(),
+                                    figure.p99Us(),
+                                    figure.p999Us(),
+                                    figure.p9999Us(),
+                                    figure.maxUs(),
+                                    figure.waitedPercent(),
+                                    figure.devicePerPayload())
+                            .replace("NaN", "-"));
         }
         return text.toString();
     }

@@ -1,5 +1,7 @@
 package io.waystation.benchmark;
 
+import io.waystation.benchmark.load.SendLoad;
+import io.waystation.store.lmdb.env.Directories;
 import io.waystation.system.server.Locations;
 import io.waystation.system.server.ServerSettings.Flush;
 
@@ -81,7 +83,7 @@ final class StoreRun {
                             (DiskProbe.bytesWritten(directory) - writtenBefore)
                                     / (messages * SendLoad.BODY_BYTES)));
         } finally {
-            Session.delete(directory);
+            Directories.delete(directory);
         }
     }
 

@@ -1,5 +1,8 @@
 package io.waystation.benchmark;
 
+import io.waystation.benchmark.driver.Clients;
+import io.waystation.benchmark.load.SendLoad;
+import io.waystation.store.lmdb.env.Directories;
 import io.waystation.system.server.MessageServer;
 import io.waystation.system.server.ProcessCost;
 import io.waystation.system.server.ServerKind;
@@ -83,7 +86,7 @@ final class TopicsRun {
         } finally {
             producer.shutdown();
             server.close();
-            Session.delete(server.directory());
+            Directories.delete(server.directory());
         }
     }
 

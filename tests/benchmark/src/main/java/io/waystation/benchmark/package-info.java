@@ -1,4 +1,4 @@
-/** Benchmarks RocketMQ and Waystation alternately with the same client, and reports the ratios. */
+/** Benchmarks of the store, and of how a node starts and grows. */
 @NullMarked
 package io.waystation.benchmark;
 

@@ -27,7 +27,7 @@ import java.util.Properties;
  * The nodes that a benchmark runs on: a standalone node, a cluster, or two single-node sites and a
  * witness that are connected through TCP relays. Not thread-safe.
  */
-final class Deployment implements AutoCloseable {
+public final class Deployment implements AutoCloseable {
     static final String TOPIC = "orders";
     static final Duration TIMEOUT = Duration.ofMinutes(3);
 
@@ -56,7 +56,8 @@ final class Deployment implements AutoCloseable {
         this(plan, SiteControl.LATENCY, installation);
     }
 
-    private Deployment(ClusterPlan plan, Duration latency, Path installation) {
+    /** Also sets the delay in each direction between any sites. */
+    public Deployment(ClusterPlan plan, Duration latency, Path installation) {
         cluster =
                 LocalCluster.create(
                         directory,
@@ -72,7 +73,7 @@ final class Deployment implements AutoCloseable {
     }
 
     /** The nodes run in separate process sessions, so Ctrl-C does not reach them. */
-    static void killNodesOnExit() {
+    public static void killNodesOnExit() {
         Runtime.getRuntime()
                 .addShutdownHook(
                         new Thread(
@@ -93,7 +94,7 @@ final class Deployment implements AutoCloseable {
         command("backup", "list");
     }
 
-    LocalCluster cluster() {
+    public LocalCluster cluster() {
         return cluster;
     }
 
@@ -114,7 +115,7 @@ final class Deployment implements AutoCloseable {
         }
     }
 
-    ApiClient api(String node) throws IOException {
+    public ApiClient api(String node) throws IOException {
         Properties settings = new Properties();
         settings.load(
                 new StringReader(
@@ -138,7 +139,7 @@ final class Deployment implements AutoCloseable {
     }
 
     /** Waits until the mirror, if there is one, has caught up in its configured mode. */
-    void awaitCaughtUp() throws IOException {
+    public void awaitCaughtUp() throws IOException {
         if (cluster.plan().sites() != SiteLayout.ONE) {
             awaitMirroring();
             cluster.start(TIMEOUT);
@@ -146,7 +147,7 @@ final class Deployment implements AutoCloseable {
     }
 
     /** Fails if the link is configured as synchronous, but is not so at the moment. */
-    void requireConfiguredMode() throws IOException {
+    public void requireConfiguredMode() throws IOException {
         if (cluster.plan().synchronousGroups().isEmpty()) {
             return;
         }

@@ -61,11 +61,6 @@ final class DrBenchmark implements Callable<Integer> {
             description = "Size of the group that fails back. Each site stores it on this machine.")
     private int failbackMegabytes;
 
-    @Option(
-            names = "--short",
-            description = "Same as --part sync --warm-up 10 --seconds 4: about two minutes.")
-    private boolean isShort;
-
     private record Cost(double cpuMicrosPerMessage, double perSecond) {}
 
     private interface Period {
@@ -79,11 +74,6 @@ final class DrBenchmark implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        if (isShort) {
-            part = "sync";
-            warmUpSeconds = 10;
-            seconds = 4;
-        }
         if (!List.of("sync", "async", "failback", "all").contains(part)) {
             System.err.println("--part must be sync, async, failback or all");
             return 2;
@@ -100,8 +90,7 @@ final class DrBenchmark implements Callable<Integer> {
         }
         System.out.println("| Measurement | Result | Target |\n|---|---|---|");
         if (includes("sync")) {
-            new SyncComparison(Duration.ofSeconds(warmUpSeconds), Duration.ofSeconds(seconds))
-                    .run();
+            new SyncLinkRun(Duration.ofSeconds(warmUpSeconds)).run();
         }
         if (includes("async")) {
             asyncLinkAndBackup();

@@ -1,29 +1,21 @@
 package io.waystation.benchmark.dr;
 
+import io.waystation.benchmark.load.Bodies;
 import io.waystation.client.ClientOptions;
 import io.waystation.client.Message;
 import io.waystation.client.Producer;
 import io.waystation.client.ProducerOptions;
 import io.waystation.client.Waystation;
 
-import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
-import java.util.List;
-import java.util.Random;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Stream;
 
 /** A load generator that sends with the Waystation client until it is closed. Thread-safe. */
 final class Senders implements AutoCloseable {
     static final int BODY_BYTES = 1_000;
 
-    /**
-     * The number of distinct bodies. Their total size far exceeds a compression window, so
-     * repetition does not improve compression.
-     */
-    private static final int DISTINCT_BODIES = 8_192;
+    private static final Bodies BODIES = new Bodies(BODY_BYTES);
 
     private final AtomicLong acknowledged = new AtomicLong();
     private final AtomicLong failed = new AtomicLong();
@@ -42,27 +34,15 @@ final class Senders implements AutoCloseable {
 
     Senders(String nameServers, String topic, int perSecond, int inFlight) {
         this.topic = topic;
-        Random random = new Random(1);
-        List<byte[]> bodies = Stream.generate(() -> body(random)).limit(DISTINCT_BODIES).toList();
         client = Waystation.connect(ClientOptions.of(nameServers));
         Producer producer = client.producer(ProducerOptions.group("load").timeoutMs(60_000));
         thread =
                 Thread.ofPlatform()
                         .daemon()
-                        .start(() -> send(producer, bodies, perSecond, new Semaphore(inFlight)));
+                        .start(() -> send(producer, perSecond, new Semaphore(inFlight)));
     }
 
-    private static byte[] body(Random random) {
-        StringBuilder text = new StringBuilder();
-        while (text.length() < BODY_BYTES) {
-            text.append(
-                    "{\"order\":\"%x\",\"quantity\":%d,\"status\":\"accepted\"},"
-                            .formatted(random.nextLong(), random.nextInt(1_000)));
-        }
-        return Arrays.copyOf(text.toString().getBytes(StandardCharsets.US_ASCII), BODY_BYTES);
-    }
-
-    private void send(Producer producer, List<byte[]> bodies, int perSecond, Semaphore window) {
+    private void send(Producer producer, int perSecond, Semaphore window) {
         long startNs = System.nanoTime();
         for (long sent = 0; !isClosed; sent++) {
             while (sent > (System.nanoTime() - startNs) / 1e9 * perSecond) {
@@ -70,8 +50,7 @@ final class Senders implements AutoCloseable {
             }
             window.acquireUninterruptibly();
             var unused =
-                    producer.sendAsync(
-                                    Message.of(topic, bodies.get((int) (sent % DISTINCT_BODIES))))
+                    producer.sendAsync(Message.of(topic, BODIES.next()))
                             .whenComplete(
                                     (_, failure) -> {
                                         (failure == null ? acknowledged : failed).incrementAndGet();

@@ -66,7 +66,8 @@ public final class MigrationSource implements AutoCloseable {
         }
     }
 
-    private static List<String> policySettings() {
+    /** Returns the broker settings that enable ACL 2, with {@link #ADMIN} as its administrator. */
+    public static List<String> policySettings() {
         String auth = "org.apache.rocketmq.auth.";
         return List.of(
                 "authenticationEnabled=true",

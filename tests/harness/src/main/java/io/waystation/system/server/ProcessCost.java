@@ -76,6 +76,11 @@ public final class ProcessCost {
         return sum("io", "read_bytes:") / (1024.0 * 1024);
     }
 
+    /** Returns the bytes written to files. The kernel counts them when a page becomes dirty. */
+    public long diskWrittenBytes() {
+        return sum("io", "write_bytes:");
+    }
+
     /** Returns the number of open file descriptors, including sockets. */
     public long openFiles() {
         return pids.get().stream().mapToLong(ProcessCost::openFiles).sum();

@@ -6,6 +6,7 @@ import io.waystation.jmstests.cluster.TestCluster;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.IntFunction;
 
 import javax.jms.ConnectionFactory;
@@ -35,7 +36,12 @@ final class CapacityBenchmark {
             long startNs = System.nanoTime();
             node.nodes().kill("n1");
             node.nodes().restart("n1", TestCluster.TIMEOUT);
-            Workload.receive(factory, "DEEP", 1, 1);
+            try (JMSContext context = factory.createContext()) {
+                Objects.requireNonNull(
+                        context.createConsumer(context.createQueue("DEEP"))
+                                .receive(TestCluster.TIMEOUT.toMillis()),
+                        "missing message");
+            }
             System.out.printf("kill -9 to the first message: %.1f s%n", secondsSince(startNs));
         }
     }

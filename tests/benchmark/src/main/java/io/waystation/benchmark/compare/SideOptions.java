@@ -1,0 +1,74 @@
+package io.waystation.benchmark.compare;
+
+import io.waystation.benchmark.load.Mode;
+import io.waystation.benchmark.load.Workload;
+import io.waystation.benchmark.servers.Layout;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** The command-line options of one side: its servers, its client and its profile. */
+@Command(sortOptions = false, showDefaultValues = true)
+final class SideOptions {
+    @Mixin Layout layout = new Layout();
+
+    @Option(names = "--client", description = "${COMPLETION-CANDIDATES}.")
+    Client client = Client.ROCKETMQ;
+
+    @Option(names = "--connections", description = "Connections of the 8 sessions in DUPS_OK.")
+    int connections = 1;
+
+    @Option(names = "--listeners", description = "Listeners in LISTENERS, 1 to 50000.")
+    int listeners = 10;
+
+    @Option(names = "--depth", description = "Waiting messages in REPLY, 0 to 1000000.")
+    int depth;
+
+    @Option(
+            names = "--profile",
+            paramLabel = "EVENT",
+            description =
+                    "Profile the servers and the client in this side's turns: cpu, wall, alloc or"
+                        + " lock, and any options of async-profiler, as in wall,threads.")
+    @Nullable String profile;
+
+    /** Parses and checks a side. A later option overrides an earlier one. */
+    static SideOptions parse(List<String> arguments, Set<Mode> modes) {
+        SideOptions side = new SideOptions();
+        var parsed =
+                new CommandLine(side)
+                        .setCaseInsensitiveEnumValuesAllowed(true)
+                        .setOverwrittenOptionsAllowed(true)
+                        .parseArgs(arguments.toArray(String[]::new));
+        side.layout.validate();
+        Compare.requireRange("--connections", side.connections, 1, 8);
+        Compare.requireRange("--listeners", side.listeners, 1, 50_000);
+        Compare.requireRange("--depth", side.depth, 0, Workload.BACKLOG_MAX);
+        Map.of("--connections", Mode.DUPS_OK, "--listeners", Mode.LISTENERS, "--depth", Mode.REPLY)
+                .forEach(
+                        (option, mode) -> {
+                            if (parsed.hasMatchedOption(option) && !modes.contains(mode)) {
+                                throw new IllegalArgumentException(option + " is for mode " + mode);
+                            }
+                        });
+        if (!side.client.supports(side.layout)) {
+            throw new IllegalArgumentException(
+                    "--client " + side.client + " cannot run on " + String.join(" ", arguments));
+        }
+        for (Mode mode : modes) {
+            if (!side.client.supports(mode)) {
+                throw new IllegalArgumentException(
+                        "--client " + side.client + " has no mode " + mode);
+            }
+        }
+        return side;
+    }
+}

@@ -1,0 +1,37 @@
+package io.waystation.benchmark.load;
+
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
+
+/** JSON message bodies that compress about as well as real ones. Thread-safe. */
+public final class Bodies {
+    /** Their total size far exceeds a compression window, so repetition does not help a DR link. */
+    private static final int DISTINCT = 8_192;
+
+    public static final Bodies ONE_KIB = new Bodies(SendLoad.BODY_BYTES);
+
+    private final List<byte[]> bodies;
+
+    public Bodies(int bytes) {
+        Random random = new Random(1);
+        bodies = Stream.generate(() -> body(random, bytes)).limit(DISTINCT).toList();
+    }
+
+    /** Returns a random body, which the caller must not change. */
+    public byte[] next() {
+        return bodies.get(ThreadLocalRandom.current().nextInt(DISTINCT));
+    }
+
+    private static byte[] body(Random random, int bytes) {
+        StringBuilder text = new StringBuilder();
+        while (text.length() < bytes) {
+            text.append("{\"order\":\"").append(Long.toHexString(random.nextLong()));
+            text.append("\",\"quantity\":").append(random.nextInt(1_000));
+            text.append(",\"status\":\"accepted\"},");
+        }
+        return text.substring(0, bytes).getBytes(StandardCharsets.US_ASCII);
+    }
+}
