@@ -70,12 +70,6 @@
       <artifactId>picocli</artifactId>
     </dependency>
     <dependency>
-      <!-- Reads RocketMQ's plain_acl.yml. -->
-      <groupId>org.yaml</groupId>
-      <artifactId>snakeyaml</artifactId>
-      <version>${snakeyaml.version}</version>
-    </dependency>
-    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>

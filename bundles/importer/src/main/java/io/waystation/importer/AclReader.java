@@ -20,6 +20,9 @@ import java.util.TreeMap;
  */
 public record AclReader(ImportPlan plan) {
 
+    /** The size limit of a file that is sent to a node. */
+    public static final int UPLOAD_BYTES_MAX = 1 << 20;
+
     private static final String ACCOUNTS = "accounts";
     private static final String GLOBAL_ADDRESSES = "globalWhiteRemoteAddresses";
     private static final Set<String> FILE_FIELDS =

@@ -5,10 +5,14 @@ import io.waystation.management.connect.Cluster;
 import io.waystation.management.feature.Duty;
 import io.waystation.management.feature.ManagementFeature;
 import io.waystation.management.feature.NodeServices;
+import io.waystation.management.operation.OperationLedger;
+import io.waystation.management.operation.OperationSource;
 import io.waystation.management.state.KeyValueCache;
 import io.waystation.migration.move.MoveDriver;
+import io.waystation.migration.move.MoveOperation;
 import io.waystation.migration.remote.Links;
 import io.waystation.migration.route.MergedRoutes;
+import io.waystation.migration.state.Migration;
 import io.waystation.migration.state.MigrationStore;
 import io.waystation.spi.route.RouteOverlay;
 import io.waystation.spi.text.Text;
@@ -16,6 +20,7 @@ import io.waystation.spi.topology.ClusterTopology;
 
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 
 /** The routes and background work of the RocketMQ migration. */
 public final class MigrationFeature implements ManagementFeature {
@@ -37,6 +42,12 @@ public final class MigrationFeature implements ManagementFeature {
         node.onStarted(driver::start);
         node.onStop(driver::close);
         node.alarms(driver);
+
+        OperationLedger ledger = node.get(OperationLedger.class);
+        OperationSource moves =
+                _ -> MoveOperation.of(store.current().map(Migration::topics).orElse(Map.of()));
+        ledger.observe(moves);
+        node.onStop(() -> ledger.forget(moves));
     }
 
     @Override

@@ -119,17 +119,20 @@ public final class Migrations {
                                                         stored.routeRefreshSeconds())));
     }
 
-    public Assessment assess(Source source, boolean force) {
-        return context.preview(START_MIGRATION, () -> connect(source, force, Start::preview));
+    /** Previews a start. {@code aclFile} is the text of a {@code plain_acl.yml}, or empty. */
+    public Assessment assess(Source source, String aclFile, boolean force) {
+        return context.preview(
+                START_MIGRATION, () -> connect(source, aclFile, force, Start::preview));
     }
 
-    public Assessment start(Source source, boolean force) {
+    public Assessment start(Source source, String aclFile, boolean force) {
         return context.apply(
                 START_MIGRATION,
                 new Change(source.toString(), "", "force=" + force),
                 () ->
                         connect(
                                 source,
+                                aclFile,
                                 force,
                                 start ->
                                         start.run(
@@ -147,7 +150,8 @@ public final class Migrations {
         }
     }
 
-    private Assessment connect(Source source, boolean force, Function<Start, Assessment> work) {
+    private Assessment connect(
+            Source source, String aclFile, boolean force, Function<Start, Assessment> work) {
         requireOneSite();
         if (self.isStandalone() && Source.addresses(cluster.nameServers()).size() > 1) {
             throw Reason.INVALID.because(
@@ -158,7 +162,7 @@ public final class Migrations {
         try (Link link = links.open(source.checked())) {
             Survey survey =
                     new Survey(Brokers.find(Side.ROCKETMQ, link, List.of()), links.waystation());
-            return work.apply(new Start(store, source, survey, new Findings(force)));
+            return work.apply(new Start(store, source, aclFile, survey, new Findings(force)));
         }
     }
 

@@ -26,6 +26,7 @@ public record MigrationsApi(Migrations migrations) {
             @Default("") String secretKey,
             @Default("false") boolean tls,
             @Default("") String authorities,
+            @Default("") String acl,
             @Default("30") int routeRefreshSeconds,
             @Default("false") boolean force,
             @Default("false") boolean preview) {
@@ -37,7 +38,9 @@ public record MigrationsApi(Migrations migrations) {
                         tls,
                         authorities,
                         routeRefreshSeconds);
-        return preview ? migrations.assess(source, force) : migrations.start(source, force);
+        return preview
+                ? migrations.assess(source, acl, force)
+                : migrations.start(source, acl, force);
     }
 
     @Endpoint(

@@ -1,5 +1,7 @@
 package io.waystation.console;
 
+import static java.nio.charset.StandardCharsets.UTF_16;
+
 import io.waystation.system.client.ClientVersion;
 import io.waystation.system.client.Outgoing;
 import io.waystation.system.client.Producer;
@@ -16,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.TestInstance;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.util.HashSet;
 import java.util.List;
@@ -43,7 +46,7 @@ final class RocketMqMigrationConsoleTest {
     @BeforeAll
     void start() {
         Browser.assumeInstalled();
-        source = new MigrationSource(VERSION);
+        source = new MigrationSource(VERSION, MigrationSource.Shape.ONE_MASTER);
         source.start("orders", "invoices");
         node = ConsoleNode.start();
         browser = Browser.open(node.url(), "en-US");
@@ -65,7 +68,7 @@ final class RocketMqMigrationConsoleTest {
                 "MIGRATE_TOPICS",
                 "END_MIGRATION"
             })
-    void migratesAnApplication() {
+    void migratesAnApplication() throws IOException {
         browser.go("/plugins");
         browser.click("#install-migration-rocketmq");
         browser.seeNotification("Migration");
@@ -89,6 +92,7 @@ final class RocketMqMigrationConsoleTest {
             sendUntilAt(producer, "broker-a");
             browser.seeText("#migration-joined", "2 / 2");
             moveTopics(producer);
+            seeInChinese();
             finish();
             sendUntilAt(producer, "waystation-a");
             browser.until("all messages", () -> received.equals(sent));
@@ -96,7 +100,8 @@ final class RocketMqMigrationConsoleTest {
     }
 
     private void renameBrokerGroup() {
-        assess("not-the-secret");
+        enterSource("not-the-secret");
+        browser.click("#submit");
         browser.seeText(".form-problem", "keys of a RocketMQ administrator");
         browser.picture("migration-source");
         browser.type("#migration-secretKey", MigrationSource.ADMIN_SECRET);
@@ -111,23 +116,55 @@ final class RocketMqMigrationConsoleTest {
         browser.seeText("#migration-step", "No migration is running");
     }
 
-    private void assess(String secretKey) {
+    private void enterSource(String secretKey) {
         browser.click("#start-migration");
         browser.type("#migration-from", source.server().nameServer());
         browser.type("#migration-routeRefreshSeconds", "1");
         browser.type("#migration-accessKey", MigrationSource.ADMIN);
         browser.type("#migration-secretKey", secretKey);
+    }
+
+    private void assessWithAclFile(String name, String text) throws IOException {
+        browser.upload(
+                "#upload",
+                Files.writeString(source.adminKeys().resolveSibling(name), text, UTF_16));
+        browser.until(
+                "the upload",
+                () -> name.equals(browser.see("#migration-acl input").getDomProperty("value")));
         browser.click("#submit");
     }
 
-    private void startMigration() {
-        assess(MigrationSource.ADMIN_SECRET);
+    private void seeInChinese() {
+        browser.choose("#language", "中文");
+        browser.seeText("#migration-step", "下一步");
+        browser.picture("migration-zh");
+        browser.go("/operations");
+        browser.seeText("#operations", "主题切换或回滚");
+        browser.picture("migration-operation-zh");
+        browser.go("/migration");
+        enterSource(MigrationSource.ADMIN_SECRET);
+        browser.picture("migration-source-zh");
+        browser.click("#submit");
+        browser.seeText("#migration-items", "shop-user");
+        browser.picture("migration-assessment-zh");
+        browser.go("/migration");
+        browser.choose("#language", "English");
+        browser.seeText("#migration-step", "Next step");
+    }
+
+    private void startMigration() throws IOException {
+        enterSource(MigrationSource.ADMIN_SECRET);
+        assessWithAclFile("tools.yml", "accessKey: file-user");
+        browser.seeText("#migration-acl", "it has no 'accounts'");
+        assessWithAclFile(
+                "plain_acl.yml", "accounts: [{accessKey: file-user, secretKey: secret-of-file}]");
         browser.seeGone("#migration-from");
         browser.seeText("#migration-items", "shop-user");
         browser.seeText("#migration-notes", "Topics: 2");
         browser.picture("migration-assessment");
         browser.click("#submit");
         browser.seeText("#migration-items", "Imported");
+        browser.seeText("#migration-items", "file-user");
         browser.click("#submit");
         browser.seeGone("#migration-items");
     }

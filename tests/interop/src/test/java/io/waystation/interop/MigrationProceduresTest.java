@@ -111,7 +111,9 @@ final class MigrationProceduresTest {
                 "--from=" + source.nameServer(),
                 "--source-tls");
         start(1, "waystation migrate rename g1");
+        assertEquals(0, nodes.execute("n1", "topic", "create", "unused").code());
         migrate(0, "Renamed", "rename", "g1", "new-1");
+        assertTrue(nodes.run("n1", "topic", "list").toString().contains("unused"));
         start(0, "imported");
         movePopGroup();
         moveGrpcGroup();

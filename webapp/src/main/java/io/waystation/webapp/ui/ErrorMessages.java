@@ -113,7 +113,8 @@ public final class ErrorMessages {
     }
 
     private static Stream<HasValidation> fields(Component scope, String id) {
-        if (!scope.isVisible()) {
+        // A text node, such as a button's label, throws when asked whether it is visible.
+        if (scope.getElement().isTextNode() || !scope.isVisible()) {
             return Stream.empty();
         }
         return scope instanceof HasValidation field && isInputOf(scope.getId().orElse(""), id)

@@ -2,6 +2,7 @@ package io.waystation.launcher.migration;
 
 import io.waystation.importer.AclReader;
 import io.waystation.importer.ImportPlan;
+import io.waystation.importer.LiteralYaml;
 import io.waystation.importer.MetadataReader;
 import io.waystation.launcher.config.SettingsFile;
 import io.waystation.launcher.home.ConfigurationException;

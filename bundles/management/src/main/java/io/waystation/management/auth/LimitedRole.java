@@ -6,6 +6,7 @@ import io.waystation.controller.DocumentType;
 import io.waystation.controller.KeyValues;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.NamePatterns;
 import io.waystation.management.Resource;
 import io.waystation.management.Role;
 import io.waystation.management.state.LenientJson;
@@ -38,7 +39,6 @@ public record LimitedRole(
     private static final int PATTERNS_MAX = 50;
     private static final Pattern NAME =
             Pattern.compile("(?!(viewer|operator|administrator|none)$)[a-z0-9][a-z0-9_-]{0,39}");
-    private static final Pattern PATTERN = Pattern.compile("\\*|[^*>,\\p{Cc}]{1,255}\\*?");
 
     public LimitedRole {
         topics = topics.stream().map(String::strip).distinct().toList();
@@ -56,9 +56,7 @@ public record LimitedRole(
 
     private static boolean matches(List<String> patterns, String name) {
         for (String pattern : patterns) {
-            if (pattern.endsWith("*")
-                    ? name.regionMatches(0, pattern, 0, pattern.length() - 1)
-                    : name.equals(pattern)) {
+            if (NamePatterns.matches(pattern, name)) {
                 return true;
             }
         }
@@ -124,7 +122,7 @@ public record LimitedRole(
     }
 
     private static void validatePattern(String field, String pattern) {
-        if (!PATTERN.matcher(pattern).matches()) {
+        if (!NamePatterns.isValid(pattern)) {
             throw Reason.INVALID
                     .because(
                             "ROLE_PATTERN",

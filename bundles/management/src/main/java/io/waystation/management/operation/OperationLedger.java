@@ -54,6 +54,11 @@ public final class OperationLedger {
         sources.add(source);
     }
 
+    /** Removes a source whose plugin stops. */
+    public void forget(OperationSource source) {
+        sources.remove(source);
+    }
+
     /** Returns whether new operations are stored for all nodes, which takes feature level 4. */
     public boolean isShared() {
         return features.isEnabled(FeatureLevel.V4);

@@ -21,7 +21,8 @@ public enum OperationType {
     NODE_BACKUP,
     SITE_CHANGE,
     CLUSTER_SECRET_ROTATION,
-    SECRETS_KEY_ROTATION;
+    SECRETS_KEY_ROTATION,
+    MIGRATION;
 
     private static final Lock STOPS_REPLICAS = new Lock("replicas", true);
     private static final Lock MOVES_REPLICAS = new Lock("replicas", false);
@@ -40,6 +41,8 @@ public enum OperationType {
                     List.of(new Lock("secrets", true));
             // These must be possible during an incident, and their protocols admit one at a time.
             case NODE_BACKUP, SITE_CHANGE -> List.of();
+            // A move can drain for days, and continues through restarts.
+            case MIGRATION -> List.of();
         };
     }
 
@@ -63,6 +66,7 @@ public enum OperationType {
                     Text.of("OPERATION_CLUSTER_SECRET_ROTATION", "Rotation of the cluster secret");
             case SECRETS_KEY_ROTATION ->
                     Text.of("OPERATION_SECRETS_KEY_ROTATION", "Rotation of the secrets key");
+            case MIGRATION -> Text.of("OPERATION_MIGRATION", "Switch or rollback of topics");
         };
     }
 }

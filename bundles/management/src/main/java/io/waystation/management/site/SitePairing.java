@@ -268,7 +268,9 @@ public final class SitePairing {
         return context.preview(
                 PAIR_SITES,
                 () -> {
-                    requireNoMigration();
+                    if (!asWitness) {
+                        requireNoMigration();
+                    }
                     Optional<SiteToken> parsed = SiteToken.parse(token);
                     if (parsed.isEmpty()) {
                         PairingToken unusedValid = PairingToken.parse(token);
@@ -288,7 +290,9 @@ public final class SitePairing {
                 PAIR_SITES,
                 new Change(asWitness ? LinkSetup.WITNESS : "mirror", "", ""),
                 () -> {
-                    requireNoMigration();
+                    if (!asWitness) {
+                        requireNoMigration();
+                    }
                     Optional<SiteToken> parsed = SiteToken.parse(token);
                     if (parsed.isEmpty()) {
                         return files.join(PairingToken.parse(token), asWitness);

@@ -61,6 +61,8 @@ public record GroupRename(
         if (topology.group(name).isEmpty()) {
             groups.create(name, managed.get().members(), managed.get().strategy(), 0);
         }
+        // Forcing the deletion instead could discard a message that has just arrived.
+        groups.spreadTopics(name);
         groups.delete(group, false);
         return false;
     }

@@ -11,8 +11,10 @@ import io.waystation.importer.AclReader;
 import io.waystation.importer.ImportPlan;
 import io.waystation.importer.ImportReport.Kind;
 import io.waystation.importer.ImportReport.Result;
+import io.waystation.importer.LiteralYaml;
 import io.waystation.importer.MetadataReader;
 import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
 import io.waystation.migration.remote.Brokers;
 import io.waystation.migration.remote.Reply;
 import io.waystation.wire.RequestCode;
@@ -65,8 +67,12 @@ public record SourceDefinitions(Brokers source, ImportPlan plan) {
                 .forEach(reply -> new MetadataReader(plan).read(reply.json().toString()));
     }
 
-    /** Reads the users of either version of RocketMQ's access control. Returns whether it is on. */
-    boolean readUsers() {
+    /**
+     * Reads the users of either version of RocketMQ's access control. Returns whether it is on.
+     *
+     * @param aclFile the text of a {@code plain_acl.yml} with further users; may be empty
+     */
+    boolean readUsers(String aclFile) {
         boolean isOn = false;
         for (Reply reply : source.callAll(() -> request(RequestCode.GET_BROKER_CONFIG))) {
             List<String> settings = reply.decode(body -> new String(body, UTF_8).lines().toList());
@@ -79,16 +85,39 @@ public record SourceDefinitions(Brokers source, ImportPlan plan) {
                 }
             } catch (ManagementException | IllegalArgumentException e) {
                 isOn = true;
-                plan.report()
-                        .add(
-                                Kind.USER,
-                                "*",
-                                Result.MANUAL,
-                                "RocketMQ does not reveal its users; create them with the same"
-                                    + " keys, or run 'waystation import rocketmq plain_acl.yml'");
+                if (aclFile.isEmpty()) {
+                    plan.report()
+                            .add(
+                                    Kind.USER,
+                                    "*",
+                                    Result.MANUAL,
+                                    "RocketMQ does not reveal its users; repeat the start with its"
+                                        + " plain_acl.yml as the ACL file (--acl), or create them"
+                                        + " with the same keys");
+                }
             }
         }
+        if (!aclFile.isEmpty()) {
+            readAclFile(aclFile);
+        }
         return isOn;
+    }
+
+    private void readAclFile(String text) {
+        try {
+            if (text.length() > AclReader.UPLOAD_BYTES_MAX) {
+                throw new IllegalArgumentException("larger than 1 MiB");
+            }
+            new AclReader(plan).read(LiteralYaml.parse(text));
+        } catch (IllegalArgumentException e) {
+            // The cause quotes a line, which may contain a secret key.
+            throw Reason.INVALID
+                    .because(
+                            "MIGRATION_ACL_FILE",
+                            "The ACL file cannot be imported: {0}",
+                            e.getMessage())
+                    .at("acl");
+        }
     }
 
     private void readPlainUsers(String master) {

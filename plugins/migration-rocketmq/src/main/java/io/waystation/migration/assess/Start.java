@@ -48,14 +48,18 @@ public final class Start {
 
     private final MigrationStore store;
     private final Source source;
+    private final String aclFile;
     private final Survey survey;
     private final Findings findings;
     private final ImportPlan plan = new ImportPlan();
     private final Importer importer = new Importer(plan, ManagementException.class);
 
-    public Start(MigrationStore store, Source source, Survey survey, Findings findings) {
+    /** Creates the request. {@code aclFile} is the text of a {@code plain_acl.yml}, or empty. */
+    public Start(
+            MigrationStore store, Source source, String aclFile, Survey survey, Findings findings) {
         this.store = store;
         this.source = source;
+        this.aclFile = aclFile;
         this.survey = survey;
         this.findings = findings;
     }
@@ -144,7 +148,7 @@ public final class Start {
         definitions.readTopics();
         definitions.readGroups();
         describe();
-        if (definitions.readUsers()) {
+        if (definitions.readUsers(aclFile)) {
             findings.note(
                     Text.of(
                             "MIGRATION_ACCESS_CONTROL",
@@ -175,6 +179,15 @@ public final class Start {
                         producers,
                         clients.size() - producers,
                         backlog));
+        if (survey.at(Side.ROCKETMQ).masters().size()
+                > survey.at(Side.WAYSTATION).masters().size()) {
+            findings.note(
+                    Text.of(
+                            "MIGRATION_FEWER_QUEUES",
+                            "RocketMQ has more masters than this cluster, so a topic can have fewer"
+                                + " queues here. If a group has more consumers than that, add"
+                                + " queues before the switch"));
+        }
     }
 
     private void checkTopics(Optional<Migration> running) {

@@ -2,6 +2,7 @@ package io.waystation.migration.move;
 
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.NamePatterns;
 import io.waystation.migration.remote.Findings;
 import io.waystation.migration.remote.Links;
 import io.waystation.migration.remote.Survey;
@@ -23,12 +24,11 @@ import java.util.stream.Stream;
 
 /** One request to move topics: all of them, or none. Blocks. Not thread-safe. */
 public final class Move {
-    private static final int PATTERN_CHARS_MAX = 255;
 
     /**
      * What the operator asks for.
      *
-     * @param pattern a topic, in which {@code *} matches any text
+     * @param pattern a topic, {@code prefix*} or {@code *}
      * @param ordered whether to use a barrier even if nothing shows that the topic is ordered
      * @param force whether to accept the risks. Only {@code ordered} then selects a barrier
      */
@@ -107,12 +107,16 @@ public final class Move {
 
     private List<String> select() {
         String pattern = request.pattern();
+        if (!NamePatterns.isValid(pattern)) {
+            throw Reason.INVALID
+                    .because(
+                            "MIGRATION_PATTERN",
+                            "Specify one topic, a prefix followed by *, or * for all topics")
+                    .at("topic");
+        }
         List<String> topics =
                 migration.topics().keySet().stream()
-                        .filter(
-                                topic ->
-                                        pattern.length() <= PATTERN_CHARS_MAX
-                                                && matches(pattern, topic))
+                        .filter(topic -> NamePatterns.matches(pattern, topic))
                         .toList();
         if (topics.isEmpty()) {
             throw Reason.INVALID
@@ -124,22 +128,6 @@ public final class Move {
                     .at("topic");
         }
         return topics;
-    }
-
-    static boolean matches(String pattern, String topic) {
-        String[] parts = pattern.split("\\*", -1);
-        if (parts.length == 1 || !topic.startsWith(parts[0])) {
-            return topic.equals(pattern);
-        }
-        int at = parts[0].length();
-        for (int i = 1; i < parts.length - 1; i++) {
-            at = topic.indexOf(parts[i], at);
-            if (at < 0) {
-                return false;
-            }
-            at += parts[i].length();
-        }
-        return topic.substring(at).endsWith(parts[parts.length - 1]);
     }
 
     private void plan(List<String> topics) {

@@ -115,6 +115,8 @@ public final class MoveDriver implements NodeAlarmSource, AutoCloseable {
             checkConsumers(migration, survey);
             advance(migration, survey);
         } catch (ManagementException e) {
+            // A new master may not know the consumers until they have refreshed their routes.
+            stages.retain(Set.of());
             observed.put(new ReplicaAlarm("MIGRATION_BLOCKED", "", 0, e.getMessage()), OUTAGE);
         }
     }

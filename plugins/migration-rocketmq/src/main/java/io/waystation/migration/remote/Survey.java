@@ -33,6 +33,7 @@ public final class Survey {
     private final Brokers rocketMq;
     private final Brokers waystation;
     private final Memo<Member, Optional<Member.Report>> reports = new Memo<>();
+    private final Memo<Brokers, Set<String>> groupNames = new Memo<>();
 
     public Survey(Brokers rocketMq, Brokers waystation) {
         this.rocketMq = rocketMq;
@@ -80,9 +81,13 @@ public final class Survey {
 
     /** Returns the consumers that are connected to RocketMQ. */
     public List<Member> sourceConsumers() {
-        return Requests.map(rocketMq.groups(), rocketMq::members).stream()
+        return Requests.map(sourceGroups(), rocketMq::members).stream()
                 .flatMap(List::stream)
                 .toList();
+    }
+
+    private Set<String> sourceGroups() {
+        return groupNames.get(rocketMq, Brokers::groups);
     }
 
     /** Returns RocketMQ's clients, each with whether it has joined this cluster. */
@@ -190,6 +195,12 @@ public final class Survey {
     /** Returns the groups that have yet to read whatever arrives in a topic on one side. */
     private Set<String> readers(Side side, String topic) {
         Set<String> groups = new TreeSet<>(at(side).subscribers(topic));
+        if (side == Side.ROCKETMQ) {
+            // A promoted slave may lack a group's offsets, which must not count as drained.
+            waystation.subscribers(topic).stream()
+                    .filter(group -> !groups.contains(group) && sourceGroups().contains(group))
+                    .forEach(groups::add);
+        }
         // A restarted broker has forgotten its broadcasting consumers, but the other side has not.
         consumers(topic).stream()
                 .filter(Member::broadcasting)

@@ -33,6 +33,7 @@ final class StartForm {
     private final PasswordField secretKey = field(new PasswordField(), "secretKey");
     private final Checkbox tls = field(new Checkbox(), "tls");
     private final TextArea authorities = field(new TextArea(), "authorities");
+    private final AclField acl = new AclField();
 
     StartForm(ConsoleView view) {
         this.view = view;
@@ -54,7 +55,7 @@ final class StartForm {
     void open() {
         new Form(view, view.getTranslation("migration.source"))
                 .wide()
-                .with(new FormLayout(from, refresh, accessKey, secretKey, tls, authorities))
+                .with(new FormLayout(from, refresh, accessKey, secretKey, tls, authorities), acl)
                 .require(from)
                 .requireRange(refresh, 1, Source.REFRESH_SECONDS_MAX)
                 .open(
@@ -71,7 +72,7 @@ final class StartForm {
     }
 
     private void assess(Source source) {
-        Assessment assessment = migrations.assess(source, false);
+        Assessment assessment = migrations.assess(source, acl.content(), false);
         if (!assessment.sharedNames().isEmpty()) {
             offerRename(source, assessment.sharedNames().getFirst());
             return;
@@ -84,9 +85,10 @@ final class StartForm {
     }
 
     private void start(Source source, boolean force) {
+        String aclFile = acl.content();
         CompletableFuture<Assessment> result = new CompletableFuture<>();
         view.inBackground(
-                () -> result.complete(migrations.start(source, force)),
+                () -> result.complete(migrations.start(source, aclFile, force)),
                 () -> {
                     report("migration.started", result.resultNow()).show("migration.close");
                     view.refresh();

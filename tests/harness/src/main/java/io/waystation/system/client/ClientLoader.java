@@ -21,6 +21,7 @@ import java.util.function.BiFunction;
  */
 final class ClientLoader {
     private static final String DRIVER = "io.waystation.system.driver.";
+    private static final String JSON_LOADER = "com.alibaba.fastjson2.util.DynamicClassLoader";
 
     /**
      * The connect timeout. With the clients' default of 3 s, a server on a busy machine would
@@ -56,7 +57,7 @@ final class ClientLoader {
         try {
             ClassLoader loader =
                     new URLClassLoader(version.name(), classPath(version), new SharedTypesLoader());
-            Class.forName("org.apache.rocketmq.remoting.protocol.RemotingCommand", true, loader);
+            initialize(loader);
             Object instance =
                     Class.forName(DRIVER + "DriverFactory", true, loader)
                             .getConstructor()
@@ -69,6 +70,24 @@ final class ClientLoader {
             throw new IllegalStateException("client " + version + " cannot be loaded", e);
         } finally {
             System.clearProperty(key);
+        }
+    }
+
+    /**
+     * The client's logging and JSON libraries would otherwise bind to copies on the test's class
+     * path.
+     */
+    private static void initialize(ClassLoader loader) throws ClassNotFoundException {
+        Thread thread = Thread.currentThread();
+        ClassLoader context = thread.getContextClassLoader();
+        thread.setContextClassLoader(ClassLoader.getPlatformClassLoader());
+        try {
+            Class.forName("org.apache.rocketmq.remoting.protocol.RemotingCommand", true, loader);
+            if (loader.getResource(JSON_LOADER.replace('.', '/') + ".class") != null) {
+                Class.forName(JSON_LOADER, true, loader);
+            }
+        } finally {
+            thread.setContextClassLoader(context);
         }
     }
 

@@ -1,11 +1,14 @@
 package io.waystation.system.server;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
+
 import io.waystation.system.client.ClientVersion;
 import io.waystation.system.client.Identity;
 import io.waystation.system.client.RocketClient;
 
 import org.awaitility.Awaitility;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,31 +23,61 @@ public final class MigrationSource implements AutoCloseable {
     public static final String ADMIN_SECRET = "secret-of-admin";
     private static final String USER = "shop-user";
     private static final String USER_SECRET = "secret-of-shop";
+    private static final Duration LIMIT = Duration.ofMinutes(2);
+
+    /** The brokers of the cluster. */
+    public enum Shape {
+        ONE_MASTER,
+        TWO_MASTERS,
+        /** Only for 5.5, because a slave of 4.9 does not sign its requests. */
+        MASTER_AND_SLAVE
+    }
 
     private final ClientVersion version;
-    private final RocketMqServer server;
+    private final Shape shape;
 
-    /** Prepares the server that belongs to a client version. */
-    public MigrationSource(ClientVersion version) {
+    /** The first one also runs the name server. The last one starts as a master. */
+    private final List<RocketMqServer> servers = new ArrayList<>();
+
+    /** Prepares the servers that belong to a client version. */
+    public MigrationSource(ClientVersion version, Shape shape) {
         this.version = version;
+        this.shape = shape;
         Prerequisites.require(
                 !isVersion4() || System.getenv("JAVA8_HOME") != null,
                 "Set JAVA8_HOME to a Java 8 runtime");
+        addServer(
+                shape == Shape.MASTER_AND_SLAVE
+                        ? List.of("brokerId=1", "brokerRole=SLAVE")
+                        : List.of());
+        if (shape != Shape.ONE_MASTER) {
+            addServer(
+                    List.of(
+                            "namesrvAddr=" + server().nameServer(),
+                            "brokerName="
+                                    + (shape == Shape.TWO_MASTERS ? "broker-b" : "broker-a")));
+        }
+    }
+
+    private void addServer(List<String> role) {
         List<String> settings =
                 new ArrayList<>(
                         List.of(
                                 "transactionCheckInterval=3000",
                                 "transactionTimeOut=1000",
                                 "transactionCheckMax=1000",
+                                "registerNameServerPeriod=10000",
                                 "messageDelayLevel=1s 1s 1s 20s"));
         settings.addAll(isVersion4() ? List.of("aclEnable=true") : policySettings());
-        server =
+        settings.addAll(role);
+        RocketMqServer server =
                 new RocketMqServer(
                         ServerKind.ROCKETMQ.newDirectory(),
                         ServerSettings.defaults()
                                 .with(settings)
                                 .withJvmFlags("-XX:TieredStopAtLevel=1"),
                         isVersion4());
+        servers.add(server);
         server.write("admin.yml", List.of("accessKey: " + ADMIN, "secretKey: " + ADMIN_SECRET));
         server.write("user.yml", List.of("accessKey: " + USER, "secretKey: " + USER_SECRET));
         if (isVersion4()) {
@@ -82,46 +115,60 @@ public final class MigrationSource implements AutoCloseable {
                         .formatted(ADMIN, ADMIN_SECRET));
     }
 
-    /** Starts the server, and creates topics of four queues. */
+    /** Starts the servers, and creates topics of four queues in all. */
     public void start(String... topics) {
-        server.start();
+        servers.forEach(RocketMqServer::start);
         try (RocketClient client =
-                version.connect(server.nameServer(), Identity.withCredentials(adminKeys()))) {
-            String broker = server.brokerAddress();
+                version.connect(server().nameServer(), Identity.withCredentials(adminKeys()))) {
             if (!isVersion4()) {
-                client.mqadmin("createUser", "-b", broker, "-u", USER, "-p", USER_SECRET);
-                client.mqadmin(
-                        "createAcl",
-                        "-b",
-                        broker,
-                        "-s",
-                        "User:" + USER,
-                        "-r",
-                        "Topic:*,Group:*",
-                        "-a",
-                        "Pub,Sub",
-                        "-d",
-                        "Allow");
-                client.mqadmin(
-                        "updateAcl",
-                        "-b",
-                        broker,
-                        "-s",
-                        "User:" + USER,
-                        "-r",
-                        "Topic:payroll",
-                        "-a",
-                        "Pub,Sub",
-                        "-d",
-                        "Deny");
+                servers.forEach(each -> createUser(client, each.brokerAddress()));
             }
             var admin = client.admin();
+            List<RocketMqServer> masters =
+                    shape == Shape.TWO_MASTERS ? servers : List.of(servers.getLast());
             for (String topic : topics) {
-                admin.putTopic(broker, topic, 4, 6);
+                masters.forEach(
+                        each -> admin.putTopic(each.brokerAddress(), topic, 4 / masters.size(), 6));
             }
             Awaitility.await()
-                    .atMost(Duration.ofMinutes(2))
+                    .atMost(LIMIT)
                     .until(() -> admin.topics().containsAll(List.of(topics)));
+        }
+    }
+
+    private static void createUser(RocketClient client, String broker) {
+        for (String command :
+                List.of(
+                        "createUser -u %s -p " + USER_SECRET,
+                        "createAcl -s User:%s -r Topic:*,Group:* -a Pub,Sub,Get -d Allow",
+                        "updateAcl -s User:%s -r Topic:payroll -a Pub,Sub -d Deny")) {
+            client.mqadmin((command.formatted(USER) + " -b " + broker).split(" ", -1));
+        }
+    }
+
+    /** Kills a master of a cluster with two brokers. The name server keeps running. */
+    public void killMaster() {
+        if (shape == Shape.MASTER_AND_SLAVE) {
+            Awaitility.await("the slave's periodic copy of the topics")
+                    .atMost(LIMIT)
+                    .ignoreExceptions()
+                    .until(() -> topics(server()).containsAll(topics(servers.getLast())));
+        }
+        servers.getLast().kill();
+    }
+
+    private static List<String> topics(MessageServer broker) throws IOException {
+        return new ObjectMapper()
+                .readTree(broker.directory().resolve("store/config/topics.json").toFile())
+                .findValuesAsText("topicName");
+    }
+
+    /** Promotes the killed master's slave, which has another address. Without one, restarts it. */
+    public void replaceMaster() {
+        if (shape == Shape.MASTER_AND_SLAVE) {
+            servers.getFirst().promote();
+        } else {
+            servers.getLast().start();
         }
     }
 
@@ -129,20 +176,21 @@ public final class MigrationSource implements AutoCloseable {
         return version == ClientVersion.V4_9_8;
     }
 
+    /** Returns the name server, with the broker that runs beside it. */
     public MessageServer server() {
-        return server;
+        return servers.getFirst();
     }
 
     public Path adminKeys() {
-        return server.directory().resolve("admin.yml");
+        return server().directory().resolve("admin.yml");
     }
 
     public Identity user() {
-        return Identity.withCredentials(server.directory().resolve("user.yml"));
+        return Identity.withCredentials(server().directory().resolve("user.yml"));
     }
 
     @Override
     public void close() {
-        server.close();
+        servers.forEach(RocketMqServer::close);
     }
 }

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -79,6 +80,7 @@ final class RocketMqServer implements MessageServer {
 
     private @Nullable ServerProcess nameServer;
     private @Nullable ServerProcess broker;
+    private boolean isPromoted;
 
     RocketMqServer(Path directory, ServerSettings settings) {
         this(directory, settings, false);
@@ -93,10 +95,21 @@ final class RocketMqServer implements MessageServer {
 
     @Override
     public void start() {
-        write("broker.conf", brokerConfiguration());
         if (settings.extra().stream().noneMatch(line -> line.startsWith("namesrvAddr="))) {
             startNameServer();
         }
+        startBroker();
+    }
+
+    /** Restarts a slave as the master, which is RocketMQ's manual failover. */
+    void promote() {
+        Objects.requireNonNull(broker).stop();
+        isPromoted = true;
+        startBroker();
+    }
+
+    private void startBroker() {
+        write("broker.conf", brokerConfiguration());
         broker =
                 launch(
                         "broker",
@@ -309,6 +322,9 @@ final class RocketMqServer implements MessageServer {
             lines.add("deleteWhen=" + EVERY_HOUR);
         }
         lines.addAll(settings.extra());
+        if (isPromoted) {
+            lines.addAll(List.of("brokerId=0", "brokerRole=ASYNC_MASTER"));
+        }
         return lines;
     }
 

@@ -4,29 +4,34 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.management.operation.Operation;
+import io.waystation.migration.state.Placement;
+import io.waystation.migration.state.Placement.Stage;
+import io.waystation.migration.state.Side;
+
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
 final class MoveTest {
-    @ParameterizedTest
-    @CsvSource({
-        "a, a, true",
-        "a, ab, false",
-        "*, a, true",
-        "a*, ab, true",
-        "*b, ab, true",
-        "a*a, a, false",
-        "a*b*c, axbxc, true",
-        "a*b*c, acb, false",
-        "a|b, a, false",
-        "'', a, false"
-    })
-    void matchesPatterns(String pattern, String topic, boolean matches) {
-        assertEquals(matches, Move.matches(pattern, topic));
+    @Test
+    void theOperationRunsUntilEveryMovedTopicHasSettled() {
+        Placement closed = new Placement(Side.WAYSTATION, Stage.BARRIER, true, false, 1);
+        Placement settled = closed.next(2).next(3);
+        assertEquals(List.of(), MoveOperation.of(Map.of("a", Placement.INITIAL)));
+
+        Operation running =
+                MoveOperation.of(Map.of("a", Placement.INITIAL, "b", closed, "c", settled))
+                        .getFirst();
+        assertFalse(running.hasEnded());
+        assertEquals("Barrier closed: b; Settled: c", running.step().toString());
+        assertEquals(List.of(), running.locks());
+        assertEquals(
+                Operation.State.DONE,
+                MoveOperation.of(Map.of("a", Placement.INITIAL, "c", settled)).getFirst().state());
     }
 
     @Test

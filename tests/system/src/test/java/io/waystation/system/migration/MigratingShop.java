@@ -49,8 +49,8 @@ final class MigratingShop implements AutoCloseable {
     final Map<String, String> writesTo = new ConcurrentHashMap<>();
 
     /**
-     * The ordered consumer is stuck on this broker's messages, so that a backlog could be
-     * overtaken.
+     * The ordered consumer is stuck on the messages of the brokers with this prefix, so that a
+     * backlog could be overtaken.
      */
     volatile String stuckAt = "";
 
@@ -126,7 +126,8 @@ final class MigratingShop implements AutoCloseable {
     }
 
     private boolean receiveInOrder(Received message) {
-        if (message.queue().broker().equals(stuckAt)) {
+        String prefix = stuckAt;
+        if (!prefix.isEmpty() && message.queue().broker().startsWith(prefix)) {
             return false;
         }
         int previous = Integer.parseInt(message.body()) - KEYS;

@@ -24,6 +24,7 @@ import io.waystation.system.client.Sent;
 import io.waystation.system.drill.ThreeNodes;
 import io.waystation.system.server.CommandLine.Outcome;
 import io.waystation.system.server.MigrationSource;
+import io.waystation.system.server.MigrationSource.Shape;
 import io.waystation.system.wire.RawConnection;
 import io.waystation.wire.RequestCode;
 
@@ -55,7 +56,9 @@ import java.util.stream.Stream;
 @SuppressWarnings("NullAway.Init")
 final class RocketMqMigrationTest {
 
-    private static final String THERE = "broker-a";
+    /** The prefix of RocketMQ's broker names. */
+    private static final String THERE = "broker-";
+
     private static final String HERE = ThreeNodes.GROUP;
     private static final Duration LIMIT = Duration.ofSeconds(Long.getLong("waystation.waitS", 300));
 
@@ -70,18 +73,18 @@ final class RocketMqMigrationTest {
 
     @Test
     void from49() throws Exception {
-        migrateFrom(ClientVersion.V4_9_8);
+        migrateFrom(ClientVersion.V4_9_8, Shape.TWO_MASTERS);
     }
 
     @Test
     void from55() throws Exception {
-        migrateFrom(ClientVersion.V5_5_0);
+        migrateFrom(ClientVersion.V5_5_0, Shape.MASTER_AND_SLAVE);
     }
 
     /** These clients poll routes every 30 seconds, and rebalance every 20. */
     @Test
     void defaultClientsHaveNoFailedSend() throws Exception {
-        startServers(ClientVersion.V5_5_0, true);
+        startServers(ClientVersion.V5_5_0, Shape.ONE_MASTER, true);
         installPlugin();
         startWithUsers(30);
         startShop(nodes.cluster().nameServers());
@@ -106,8 +109,8 @@ final class RocketMqMigrationTest {
         }
     }
 
-    private void migrateFrom(ClientVersion clients) throws Exception {
-        startServers(clients, false);
+    private void migrateFrom(ClientVersion clients, Shape shape) throws Exception {
+        startServers(clients, shape, false);
         List<PushConsumer> old = startShop(from());
         String poison = sendAtSource(Outgoing.of(PUSH, MigratingShop.POISON)).msgId();
         start();
@@ -118,14 +121,16 @@ final class RocketMqMigrationTest {
         drain();
         move("switch", THERE, HERE);
         killMaster();
+        killSourceMaster();
         drain();
+        succeed("operation", "wait", "migration");
         restartSource();
         finish(poison);
     }
 
-    private void startServers(ClientVersion clients, boolean hasDefaults) {
+    private void startServers(ClientVersion clients, Shape shape, boolean hasDefaults) {
         version = clients;
-        source = new MigrationSource(version);
+        source = new MigrationSource(version, shape);
         nodes =
                 new ThreeNodes(
                         "sync",
@@ -175,16 +180,22 @@ final class RocketMqMigrationTest {
         expectRefusal(
                 "keys of a RocketMQ administrator", "start", "--from=" + from(), "--keys=" + wrong);
 
+        Path acl =
+                Files.writeString(
+                        wrong.resolveSibling("acl.yml"),
+                        "accounts: [{accessKey: file-user, secretKey: secret-of-file}]");
         String assessed =
                 succeed(
                         "migrate",
                         "start",
                         "--from=" + from(),
                         "--keys=" + source.adminKeys(),
+                        "--acl=" + acl,
                         "--dry-run");
         assertTrue(
                 assessed.contains("Groups shop-prices-readers are broadcasting")
-                        && assessed.contains("payroll=DENY"),
+                        && assessed.contains("payroll=DENY")
+                        && assessed.contains("file-user"),
                 assessed);
         assertFalse(assessed.contains("secret-of"), assessed);
         assertFalse(status().path("running").asBoolean());
@@ -200,6 +211,12 @@ final class RocketMqMigrationTest {
             expectApiRefusal(
                     "during a migration",
                     () -> admin.post("/dr/pair", Map.of("site", "east", "mirror", "west")));
+            expectApiRefusal(
+                    "during a migration", () -> admin.post("/dr/join", Map.of("token", "none")));
+            // A witness serves no routes of the sites, so only its token is wrong.
+            expectApiRefusal(
+                    "token",
+                    () -> admin.post("/dr/join", Map.of("token", "none", "asWitness", true)));
         }
     }
 
@@ -249,6 +266,7 @@ final class RocketMqMigrationTest {
                                 List.of(clients("producer", true), clients("producer", false))));
         expectRefusal("would skip the messages", "switch", MigratingShop.BROADCAST, "--ordered");
         expectRefusal("No topic of the migration matches", "switch", "none-*");
+        expectRefusal("a prefix followed by *", "switch", "*-orders");
         assertTrue(
                 succeed("migrate", "switch", ORDERED, "--ordered", "--dry-run")
                         .contains("Order holds per producer"));
@@ -313,6 +331,7 @@ final class RocketMqMigrationTest {
         restart.join();
         assertFalse(first.contains("\"perm\":6"), first);
         awaitWrites(HERE);
+        shop.failedSends.clear();
     }
 
     private static String route(String nameServer, String topic) {
@@ -323,18 +342,35 @@ final class RocketMqMigrationTest {
         }
     }
 
-    private void restartSource() {
-        shop.failedSends.clear();
-        source.server().kill();
-        expectRefusal("RocketMQ does not respond", "status");
-        expectRefusal("cannot be known", "finish");
+    /** The backlog behind the barrier is out of sight, but not drained. */
+    private void killSourceMaster() {
+        source.killMaster();
+        await("the loss of the master", () -> assertRefused("has no master", "status"));
+        awaitBlockedAlarm(true);
+        String operations = succeed("operation", "list", "--json");
+        assertTrue(operations.contains("Barrier closed: " + ORDERED), operations);
+        awaitWrites(HERE);
+        source.replaceMaster();
+        awaitBlockedAlarm(false);
+        assertEquals("BARRIER", stage(ORDERED));
+    }
+
+    private void awaitBlockedAlarm(boolean isRaised) {
         await(
-                "the alarm",
+                "the alarm to be " + (isRaised ? "raised" : "cleared"),
                 () ->
-                        assertTrue(
+                        assertEquals(
+                                isRaised,
                                 nodes.query(operated, "alarm", "list")
                                         .toString()
                                         .contains("MIGRATION_BLOCKED")));
+    }
+
+    private void restartSource() {
+        source.server().kill();
+        expectRefusal("RocketMQ does not respond", "status");
+        expectRefusal("cannot be known", "finish");
+        awaitBlockedAlarm(true);
         awaitWrites(HERE);
         assertEquals(List.of(), shop.failedSends);
         source.server().start();
@@ -389,7 +425,12 @@ final class RocketMqMigrationTest {
                 "sends to " + broker,
                 () ->
                         TOPICS.forEach(
-                                topic -> assertEquals(broker, shop.writesTo.get(topic), topic)));
+                                topic ->
+                                        assertTrue(
+                                                shop.writesTo
+                                                        .getOrDefault(topic, "")
+                                                        .startsWith(broker),
+                                                topic)));
     }
 
     private void awaitDelivery() {

@@ -71,6 +71,7 @@ public final class OperationsView extends LiveView<List<Operation>> {
             case CLUSTER_BACKUP, NODE_BACKUP -> "backups";
             case SITE_CHANGE -> "sites";
             case CLUSTER_SECRET_ROTATION, SECRETS_KEY_ROTATION -> "secrets";
+            case MIGRATION -> "migration";
         };
     }
 

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.waystation.apiclient.ApiClient;
 import io.waystation.launcher.cli.CommandGroup;
 import io.waystation.launcher.cli.ConsoleCommand;
+import io.waystation.launcher.cli.OperationWait;
 import io.waystation.launcher.cli.Request;
 import io.waystation.launcher.cli.RequestCommand;
 import io.waystation.launcher.home.StartException;
@@ -16,8 +17,8 @@ import picocli.CommandLine.Parameters;
 
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
 /** The {@code waystation migrate} command. */
@@ -60,7 +61,8 @@ public final class MigrateCommand extends CommandGroup {
             name = "rename",
             description = {
                 "Renames an empty broker group whose name RocketMQ also uses.",
-                "Its topics, consumer groups and options are not kept."
+                "Its options are not kept. A standalone node also loses its topics and consumer"
+                    + " groups."
             })
     @Request(route = "POST /migration/rename")
     static final class Rename extends RequestCommand {
@@ -151,7 +153,7 @@ public final class MigrateCommand extends CommandGroup {
 
         @Parameters(
                 paramLabel = "TOPIC",
-                description = "Topic, or a pattern in which * matches any text.")
+                description = "Topic, a prefix followed by *, or * for all topics.")
         String topic = "";
 
         @Option(
@@ -165,26 +167,34 @@ public final class MigrateCommand extends CommandGroup {
         public void run(ApiClient client) {
             JsonNode plan = send(client);
             report(this, plan);
+            if (isDryRun) {
+                return;
+            }
             Set<JsonNode> topics = plan.path("topics").valueStream().collect(Collectors.toSet());
-            long deadlineNs = System.nanoTime() + WAIT.toNanos();
-            while (!isDryRun && isPreparing(client, topics)) {
-                if (System.nanoTime() - deadlineNs > 0) {
+            try (OperationWait wait = new OperationWait(this, client).every(POLL).atMost(WAIT)) {
+                JsonNode last =
+                        wait.until(
+                                session -> session.get("/migration"),
+                                status -> preparing(status, topics).isEmpty(),
+                                status -> preparing(status, topics));
+                if (!preparing(last, topics).isEmpty()) {
                     throw new StartException(
                             "The consumers are not ready yet. The move continues; see 'waystation"
                                     + " migrate status'");
                 }
-                LockSupport.parkNanos(POLL.toNanos());
             }
         }
 
-        private static boolean isPreparing(ApiClient client, Set<JsonNode> topics) {
-            return client.get("/migration")
-                    .path("topics")
+        /** Returns what the topics wait for whose producers cannot move yet. */
+        private static List<String> preparing(JsonNode status, Set<JsonNode> topics) {
+            String problem = status.path("problem").asText();
+            return status.path("topics")
                     .valueStream()
-                    .anyMatch(
-                            each ->
-                                    topics.contains(each.path("topic"))
-                                            && each.path("stage").asText().equals("PREPARING"));
+                    .filter(each -> topics.contains(each.path("topic")))
+                    .filter(each -> each.path("stage").asText().equals("PREPARING"))
+                    .map(each -> problem.isEmpty() ? each.path("waitsFor").asText() : problem)
+                    .distinct()
+                    .toList();
         }
     }
 

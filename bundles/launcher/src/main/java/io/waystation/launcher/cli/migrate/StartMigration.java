@@ -3,6 +3,8 @@ package io.waystation.launcher.cli.migrate;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import io.waystation.apiclient.ApiClient;
+import io.waystation.importer.AclReader;
+import io.waystation.importer.LiteralYaml;
 import io.waystation.launcher.cli.ConsoleCommand;
 import io.waystation.launcher.config.SettingsFile;
 import io.waystation.launcher.home.ConfigurationException;
@@ -48,6 +50,12 @@ final class StartMigration extends ConsoleCommand {
                     "File with the accessKey and secretKey of a RocketMQ administrator, such as its"
                             + " conf/tools.yml.")
     private @Nullable Path keys;
+
+    @Option(
+            names = "--acl",
+            paramLabel = "FILE",
+            description = "RocketMQ's plain_acl.yml, for versions that do not reveal their users.")
+    private @Nullable Path acl;
 
     @Option(names = "--source-tls", description = "Connects to RocketMQ with TLS.")
     private boolean tls;
@@ -114,6 +122,9 @@ final class StartMigration extends ConsoleCommand {
                 request.put("accessKey", credentials.accessKey());
                 request.put("secretKey", credentials.secretKey());
             }
+            if (acl != null) {
+                request.put("acl", readAcl(acl));
+            }
             if (authorities != null) {
                 // The node refuses far less than this, so a cut file is never used.
                 try (InputStream in = Files.newInputStream(authorities)) {
@@ -126,5 +137,15 @@ final class StartMigration extends ConsoleCommand {
             throw new ConfigurationException(List.of(String.valueOf(e.getMessage())));
         }
         return request;
+    }
+
+    private static String readAcl(Path file) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            String text = LiteralYaml.decode(in.readNBytes(AclReader.UPLOAD_BYTES_MAX));
+            if (text.isEmpty() || in.read() >= 0) {
+                throw new IllegalArgumentException(file + " is empty or larger than 1 MiB");
+            }
+            return text;
+        }
     }
 }

@@ -1,4 +1,4 @@
-package io.waystation.launcher.migration;
+package io.waystation.importer;
 
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.DumperOptions;
@@ -11,13 +11,14 @@ import org.yaml.snakeyaml.nodes.Tag;
 import org.yaml.snakeyaml.representer.Representer;
 import org.yaml.snakeyaml.resolver.Resolver;
 
+import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 
 /**
  * Parses YAML into maps, lists and strings, so that a secret such as {@code 00123456} stays as
  * written. Stateless.
  */
-final class LiteralYaml {
+public final class LiteralYaml {
 
     /**
      * C1 control characters. YAML forbids them even in comments, but text in a legacy encoding can
@@ -27,12 +28,19 @@ final class LiteralYaml {
 
     private LiteralYaml() {}
 
+    /** Decodes UTF-8, or UTF-16 with a byte order mark. Comments may have another encoding. */
+    public static String decode(byte[] file) {
+        boolean isUtf16 = file.length > 1 && (file[0] & file[1] & 0xfe) == 0xfe;
+        return new String(file, isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8)
+                .replace("\uFEFF", "");
+    }
+
     /**
      * Parses a YAML document.
      *
      * @throws IllegalArgumentException if it is invalid; the message gives the line number
      */
-    static @Nullable Object parse(String text) {
+    public static @Nullable Object parse(String text) {
         LoaderOptions options = new LoaderOptions();
         options.setAllowDuplicateKeys(false);
         options.setCodePointLimit(text.length() + 1);
