@@ -56,7 +56,8 @@ enum Client {
     private List<Path> jars(Layout layout) throws IOException {
         return switch (this) {
             case ROCKETMQ -> Locations.rocketMqJars("5.5.0");
-            case WAYSTATION -> inOtherTree(layout, "lib", "");
+            case WAYSTATION ->
+                    inOtherTree(layout, "lib", "(waystation-client|waystation-wire|netty)");
             case JMS ->
                     layout.product() == Product.ARTEMIS
                             ? DriverLoader.split(ArtemisServer.classPath())
