@@ -71,6 +71,12 @@ final class ModelClient {
     private long lastConsumer;
     private long offlineUntilNs;
 
+    /** Until this time, the socket accepts no deliveries. */
+    long fullUntilNs;
+
+    /** How often the broker has considered a delivery to this client. */
+    int socketChecks;
+
     private record Pending(
             JmsOperation operation, JmsFields request, CompletableFuture<JmsFields> response) {}
 
@@ -319,7 +325,13 @@ final class ModelClient {
 
         @Override
         public boolean isWritable() {
-            return node.random.nextInt(500) > 0;
+            socketChecks++;
+            return node.random.nextInt(500) > 0 && node.loop.nowNs() >= fullUntilNs;
+        }
+
+        @Override
+        public void whenWritable(Runnable task) {
+            node.loop.after(Math.max(1, fullUntilNs - node.loop.nowNs()), task);
         }
 
         @Override

@@ -94,6 +94,18 @@ public final class Subscription {
         return consumers;
     }
 
+    /** Returns whether no consumer can find a message until one becomes available. */
+    public boolean isExhausted() {
+        for (Cursor cursor : cursors.values()) {
+            if (cursor.frontier != Cursor.END
+                    || !cursor.window.isEmpty()
+                    || !cursor.bypasses.isEmpty()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     /** Restricts delivery to the exclusive consumer with the given rank. */
     public void admitOnly(long exclusiveRank) {
         admittedRank = exclusiveRank;

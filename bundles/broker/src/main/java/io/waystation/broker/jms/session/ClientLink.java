@@ -17,6 +17,12 @@ public interface ClientLink {
     boolean isWritable();
 
     /**
+     * Runs a task once the socket accepts more data, on any thread. It replaces a task that still
+     * waits.
+     */
+    void whenWritable(Runnable task);
+
+    /**
      * Returns whether the socket is open. Returns false as soon as {@link #close} is called or the
      * connection is lost.
      */

@@ -10,9 +10,7 @@ import io.waystation.broker.jms.queue.WorkBudget;
 import io.waystation.wire.jms.JmsField;
 import io.waystation.wire.jms.JmsFields;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -20,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Assigns available messages round robin to consumers that have credit. Consumers in other zones
@@ -36,16 +35,12 @@ public final class Dispatcher {
     private final QueueStore store;
     private final Deliveries deliveries;
 
-    /**
-     * The consumers of each subscription that have flow control credit, the least recently served
-     * first.
-     */
-    private final Map<Subscription, Set<QueueConsumer>> waiting = new HashMap<>();
-
+    private final Map<Subscription, WaitingConsumers> waiting = new HashMap<>();
     private final Set<Subscription> throttled = new LinkedHashSet<>();
     private final Map<ClientConnection, List<JmsFields>> pushes = new LinkedHashMap<>();
     private final List<QueueConsumer> satisfied = new ArrayList<>();
     private final Runnable wakeUp;
+    private final AtomicBoolean hasSocketDrained = new AtomicBoolean();
     private long unsentBytes;
 
     Dispatcher(QueueStore store, Deliveries deliveries, Runnable wakeUp) {
@@ -55,7 +50,7 @@ public final class Dispatcher {
     }
 
     void add(QueueConsumer consumer) {
-        waiting.computeIfAbsent(consumer.subscription(), key -> new LinkedHashSet<>())
+        waiting.computeIfAbsent(consumer.subscription(), key -> new WaitingConsumers())
                 .add(consumer);
         store.queues().markReady(consumer.subscription());
     }
@@ -83,9 +78,12 @@ public final class Dispatcher {
     }
 
     private void remove(QueueConsumer consumer) {
-        Set<QueueConsumer> consumers = waiting.get(consumer.subscription());
-        if (consumers != null && consumers.remove(consumer) && consumers.isEmpty()) {
-            waiting.remove(consumer.subscription());
+        WaitingConsumers consumers = waiting.get(consumer.subscription());
+        if (consumers != null) {
+            consumers.remove(consumer);
+            if (consumers.isEmpty()) {
+                waiting.remove(consumer.subscription());
+            }
         }
     }
 
@@ -97,6 +95,9 @@ public final class Dispatcher {
 
     /** Dispatches a bounded batch of messages, and requests another run if work remains. */
     public void dispatch() {
+        if (hasSocketDrained.getAndSet(false)) {
+            resumeThrottled();
+        }
         WorkBudget budget = new WorkBudget();
         // Consumers in other zones get a separate work budget, so that busy local consumers cannot
         // prevent them from scanning for messages that match their selectors.
@@ -105,38 +106,54 @@ public final class Dispatcher {
             Subscription subscription = store.queues().nextReady();
             serve(subscription, false, budget);
             serve(subscription, true, remoteBudget);
+            WaitingConsumers consumers = waiting.get(subscription);
+            if (consumers != null && subscription.isExhausted()) {
+                consumers.unanswered().forEach(this::foundNothing);
+            }
         }
         pushes.forEach(this::pushAfterCommit);
         pushes.clear();
-        satisfied.forEach(QueueConsumer::completeFlow);
+        satisfied.forEach(this::completeFlow);
         satisfied.clear();
         if (store.queues().hasReady()) {
             wakeUp.run();
         }
     }
 
+    private void completeFlow(QueueConsumer consumer) {
+        WaitingConsumers consumers = waiting.get(consumer.subscription());
+        if (consumers != null) {
+            consumers.answered(consumer);
+        }
+        consumer.completeFlow();
+    }
+
+    /** Stops as soon as the subscription has nothing left, so that idle consumers cost nothing. */
     private void serve(Subscription subscription, boolean isRemote, WorkBudget budget) {
-        Set<QueueConsumer> consumers = waiting.get(subscription);
+        WaitingConsumers consumers = waiting.get(subscription);
         if (consumers == null) {
             return;
         }
-        Deque<QueueConsumer> round = new ArrayDeque<>(consumers);
-        round.removeIf(consumer -> consumer.connection.isRemote() != isRemote);
-        round.forEach(this::reviewBypass);
-        boolean hasProgressed = false;
-        while (!round.isEmpty() && !budget.isSpent()) {
-            QueueConsumer consumer = round.removeFirst();
-            if (canReceive(consumer) && step(consumer, budget)) {
-                round.addLast(consumer);
-                consumers.remove(consumer);
-                consumers.add(consumer);
-                hasProgressed = true;
+        long firstRoundEnd = consumers.lastTurn();
+        boolean isExhausted = subscription.isExhausted();
+        QueueConsumer consumer = consumers.after(0);
+        while (consumer != null && !isExhausted && !budget.isSpent()) {
+            long turn = consumer.turn;
+            if (consumer.connection.isRemote() == isRemote) {
+                if (turn <= firstRoundEnd) {
+                    reviewBypass(consumer);
+                }
+                if (canReceive(consumer) && step(consumer, budget)) {
+                    consumers.moveToEnd(consumer);
+                    isExhausted = subscription.isExhausted();
+                }
             }
+            consumer = consumers.after(turn);
         }
         // Dispatch this subscription again, because the deliveries may have freed space in the
         // cursor's window. The messages that are loaded next may belong to a message group that is
         // bound to another consumer.
-        if (hasProgressed) {
+        if (consumers.lastTurn() > firstRoundEnd) {
             store.queues().markReady(subscription);
         }
     }
@@ -150,13 +167,20 @@ public final class Dispatcher {
         }
         if (!deliveries.hasRoomFor(consumer)) {
             satisfied.add(consumer);
-        } else if (link.isWritable()
-                && consumer.connection.unsentBytes < CONNECTION_UNSENT_BYTES_MAX
+        } else if (!link.isWritable()) {
+            link.whenWritable(this::onSocketDrained);
+        } else if (consumer.connection.unsentBytes < CONNECTION_UNSENT_BYTES_MAX
                 && unsentBytes < UNSENT_BYTES_MAX) {
             return true;
         }
         throttled.add(consumer.subscription());
         return false;
+    }
+
+    /** Called on an I/O thread. */
+    private void onSocketDrained() {
+        hasSocketDrained.set(true);
+        wakeUp.run();
     }
 
     /**
@@ -202,14 +226,20 @@ public final class Dispatcher {
         if (bypass != null) {
             consumer.bypass = bypass;
         } else if (progress != Cursors.Progress.LOADED) {
-            // receiveNoWait must find a message whose commit has returned.
-            if (!consumer.isDraining() || !consumer.subscription().awaitsCopies()) {
-                satisfied.add(consumer);
-            }
+            foundNothing(consumer);
             return false;
         }
         budget.spend(LOAD_COST_BYTES);
         return true;
+    }
+
+    private void foundNothing(QueueConsumer consumer) {
+        // receiveNoWait must find a message whose commit has returned.
+        if (!consumer.isDraining()
+                || !consumer.hasCredit()
+                || !consumer.subscription().awaitsCopies()) {
+            satisfied.add(consumer);
+        }
     }
 
     /** Delivers a message to a consumer and returns the number of bytes delivered. */

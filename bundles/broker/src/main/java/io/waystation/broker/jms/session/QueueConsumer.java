@@ -34,6 +34,11 @@ final class QueueConsumer implements Backoff.Receiver {
     private final Credit credit;
     boolean isClosed;
 
+    /**
+     * The place among the {@link WaitingConsumers}, the lowest first; 0 if it is not one of them.
+     */
+    long turn;
+
     /** The cursor that leaves out the message groups that fill the shared one, or null. */
     @Nullable Cursor bypass;
 

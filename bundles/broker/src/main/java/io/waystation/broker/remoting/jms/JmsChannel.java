@@ -7,6 +7,11 @@ import io.waystation.wire.jms.JmsFields;
 import io.waystation.wire.jms.JmsOperation;
 import io.waystation.wire.net.RemotingChannel;
 
+import org.jspecify.annotations.Nullable;
+
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+
 /** Adapts a client's socket to the JMS service's {@link ClientLink}. Thread-safe. */
 final class JmsChannel implements ClientLink {
     /** The total size of in-flight requests above which reading from the socket is paused. */
@@ -14,6 +19,7 @@ final class JmsChannel implements ClientLink {
 
     private final RemotingChannel channel;
     private final JmsPacer pacer;
+    private final AtomicReference<@Nullable Runnable> onWritable = new AtomicReference<>();
     private volatile boolean isClosed;
     private volatile boolean isRemote;
     private long unansweredBytes;
@@ -68,6 +74,24 @@ final class JmsChannel implements ClientLink {
     @Override
     public boolean isWritable() {
         return channel.flow().hasRoom();
+    }
+
+    @Override
+    public void whenWritable(Runnable task) {
+        if (onWritable.getAndSet(task) == null
+                && !channel.flow().defer(JmsChannel::runNow, this::becameWritable)) {
+            // The client has queued too many other requests. Maintenance resumes its deliveries.
+            onWritable.set(null);
+        }
+    }
+
+    private void becameWritable() {
+        Objects.requireNonNull(onWritable.getAndSet(null)).run();
+    }
+
+    private static boolean runNow(Runnable task) {
+        task.run();
+        return true;
     }
 
     void setRemote(boolean isRemote) {
