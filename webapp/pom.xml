@@ -131,7 +131,7 @@
             <id>front-end</id>
             <phase>generate-resources</phase>
             <goals>
-              <goal>unpack</goal>
+              <goal>copy</goal>
             </goals>
             <configuration>
               <artifactItems>
@@ -139,22 +139,9 @@
                   <groupId>com.vaadin</groupId>
                   <artifactId>vaadin-prod-bundle</artifactId>
                   <version>${vaadin.version}</version>
-                  <includes>vaadin-prod-bundle/webapp/VAADIN/**,vaadin-prod-bundle/webapp/index.html*,vaadin-prod-bundle/config/stats.json</includes>
-                  <!-- The hashes are the large files of two older builds in Vaadin's jar, which index.html does not reach. -->
-                  <excludes>
-                    **/vaadin-chart-*,**/vaadin-map-*,**/*.map,
-                    **/*-BalddYY-.*,**/*-C21Vlzol.*,**/*-ecpE981F.*,**/*-BLQZDhUw.*,**/*-B_YszozD.*,**/*-BL1g5Zeq.*,**/*-CIPlnl8Y.*,
-                    **/*-znmWE67K.*,**/*-BjQRuTqJ.*,**/*-B4dEszoP.*,**/*-d9_LqYu5.*,**/*-BepW8N9G.*,**/*-DU5oJt54.*,**/*-Cz1TAkJo.*
-                  </excludes>
-                  <fileMappers>
-                    <fileMapper implementation="org.codehaus.plexus.components.io.filemappers.RegExpFileMapper">
-                      <pattern>^vaadin-prod-bundle/</pattern>
-                      <replacement>META-INF/VAADIN/</replacement>
-                    </fileMapper>
-                  </fileMappers>
                 </artifactItem>
               </artifactItems>
-              <outputDirectory>${project.build.outputDirectory}</outputDirectory>
+              <outputDirectory>${project.build.directory}</outputDirectory>
             </configuration>
           </execution>
           <execution>
@@ -188,6 +175,35 @@
             <configuration>
               <includeScope>runtime</includeScope>
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>front-end</id>
+            <phase>process-resources</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>java</executable>
+              <classpathScope>compile</classpathScope>
+              <arguments>
+                <argument>-XX:TieredStopAtLevel=1</argument>
+                <argument>-classpath</argument>
+                <classpath>
+                  <dependency>com.fasterxml.jackson.core:jackson-annotations</dependency>
+                  <dependency>tools.jackson.core:jackson-core</dependency>
+                  <dependency>tools.jackson.core:jackson-databind</dependency>
+                </classpath>
+                <argument>${project.basedir}/src/build/FrontEnd.java</argument>
+                <argument>${project.build.directory}/vaadin-prod-bundle-${vaadin.version}.jar</argument>
+                <argument>${project.build.outputDirectory}/META-INF/VAADIN</argument>
+              </arguments>
             </configuration>
           </execution>
         </executions>
