@@ -74,7 +74,7 @@ final class Deployment implements AutoCloseable {
                 directory);
     }
 
-    private Deployment(Release release, ClusterPlan plan, Path directory) {
+    Deployment(Release release, ClusterPlan plan, Path directory) {
         this.directory = directory;
         this.release = release;
         cluster = LocalCluster.create(directory, plan, release.program(), line -> {});

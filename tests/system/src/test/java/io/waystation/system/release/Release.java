@@ -31,33 +31,11 @@ record Release(Path tree) {
 
     /** Builds a commit from the Git history, unless an earlier test has already built it. */
     static synchronized Release build(String commit) throws IOException, InterruptedException {
-        Path source = Locations.root().resolve("tests/system/target/release-" + commit);
+        Path source = source(commit);
         Path tree = source.resolve("installer/target/waystation");
         Path built = source.resolve("built");
         if (Files.notExists(built)) {
-            String archive = Files.createDirectories(source).resolve("source.tar").toString();
-            execute(
-                    new ProcessBuilder(
-                            "git",
-                            "-C",
-                            Locations.root().toString(),
-                            "archive",
-                            "-o",
-                            archive,
-                            commit));
-            execute(new ProcessBuilder("tar", "-xf", archive, "-C", source.toString()));
-            execute(
-                    new ProcessBuilder(
-                                    "mvn",
-                                    "-B",
-                                    "-q",
-                                    "package",
-                                    "-DskipTests",
-                                    "-Dquick",
-                                    "-pl",
-                                    "installer",
-                                    "-am")
-                            .directory(source.toFile()));
+            buildModule(source, "installer");
             Files.writeString(
                     tree.resolve("etc/jvm.options"),
                     ACTIVATION_TIMEOUT_FLAG,
@@ -65,6 +43,53 @@ record Release(Path tree) {
             Files.createFile(built);
         }
         return new Release(tree);
+    }
+
+    /** Builds the sample plugin of a commit against that commit's SPI, and returns its jar. */
+    static synchronized Path buildSamplePlugin(String commit)
+            throws IOException, InterruptedException {
+        Path source = source(commit);
+        Path jar = source.resolve("plugins/sample-strategy/target/sample-strategy-1.0.0.jar");
+        if (Files.notExists(jar)) {
+            buildModule(source, "plugins/sample-strategy");
+        }
+        return jar;
+    }
+
+    private static Path source(String commit) throws IOException, InterruptedException {
+        Path source = Locations.root().resolve("tests/system/target/release-" + commit);
+        Path extracted = source.resolve("extracted");
+        if (Files.notExists(extracted)) {
+            String archive = Files.createDirectories(source).resolve("source.tar").toString();
+            execute(
+                    new ProcessBuilder("git", "archive", "-o", archive, commit)
+                            .directory(Locations.root().toFile()));
+            execute(new ProcessBuilder("tar", "-xf", archive, "-C", source.toString()));
+            if (!Files.readString(source.resolve("pom.xml")).contains("<id>quick</id>")) {
+                removeChecks(source);
+            }
+            Files.createFile(extracted);
+        }
+        return source;
+    }
+
+    /** Removes the static checks and a dependency on test code from a release without -Dquick. */
+    private static void removeChecks(Path source) throws IOException {
+        for (Path pom :
+                List.of(source.resolve("pom.xml"), source.resolve("bundles/raft/pom.xml"))) {
+            Files.writeString(
+                    pom,
+                    Files.readString(pom)
+                            .replaceAll("<arg>-Xplugin:ErrorProne.*</arg>", "")
+                            .replaceAll("(<id>format</id>\\s*<phase>)[^<]*", "$1none")
+                            .replace("<type>test-jar</type>", "<type>pom</type>"));
+        }
+    }
+
+    private static void buildModule(Path source, String module)
+            throws IOException, InterruptedException {
+        String command = "mvn -B -q package -Dquick -Dmaven.test.skip -am -pl " + module;
+        execute(new ProcessBuilder(command.split(" ")).directory(source.toFile()));
     }
 
     Path program() {

@@ -52,4 +52,9 @@ enum Released {
         String given = System.getProperty("waystation.release." + commit, "");
         return given.isEmpty() ? Release.build(commit) : new Release(Path.of(given));
     }
+
+    /** Returns the jar of this release's sample plugin, which is built from the Git history. */
+    Path samplePlugin() throws IOException, InterruptedException {
+        return Release.buildSamplePlugin(commit);
+    }
 }

@@ -1,0 +1,39 @@
+package io.waystation.system.release;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.waystation.drill.cluster.ClusterPlan;
+import io.waystation.system.server.ServerKind;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+
+/** Runs the sample strategy, as each earlier release built it, on a node of this release. */
+@Tag("full")
+@Tag("upgrade")
+final class ReleasedPluginsTest {
+    @ParameterizedTest
+    @EnumSource
+    void theSampleStrategyStoresAMessage(Released release) throws Exception {
+        Path plugin = release.samplePlugin();
+        ClusterPlan plan =
+                new ClusterPlan(1, 1, ClusterPlan.SINGLE, Map.of("broker.strategy", "hold"));
+        try (Deployment nodes =
+                new Deployment(Release.CURRENT, plan, ServerKind.WAYSTATION.newDirectory())) {
+            Path home = nodes.directory().resolve(Deployment.FIRST);
+            Files.copy(
+                    plugin, Files.createDirectories(home.resolve("plugins")).resolve("hold.jar"));
+            nodes.start();
+
+            nodes.run("send", "T", "hello");
+            assertTrue(nodes.run("receive", "T").contains("hello"));
+            String groups = nodes.query("broker-group", "list");
+            assertTrue(groups.contains("hold"), groups);
+        }
+    }
+}
