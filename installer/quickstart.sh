@@ -57,12 +57,11 @@ find_jdk() {
 jdk=
 find_jdk || fail "A JDK 25 is needed and none was found (JAVA_HOME, PATH, /usr/lib/jvm and the like):" \
   "get one from https://adoptium.net or your distribution and start again."
-command -v mvn > /dev/null || fail "Maven 3.8 or newer is needed and 'mvn' was not found:" \
-  "get it from https://maven.apache.org or your distribution (apt-get install maven) and start again."
+command -v mvn > /dev/null || mvn() { JAVA_HOME=$jdk ./mvnw "$@"; }
 maven=$(mvn -version 2> /dev/null | sed -n 's/.*Apache Maven \([0-9]*\.[0-9]*\).*/\1/p' | head -n 1)
 case $maven in
   [4-9].* | [1-9][0-9].* | 3.[89] | 3.[1-9][0-9]) ;;
-  '') fail "'mvn -version' does not work: is there a Java for Maven to run on?" ;;
+  '') fail "'mvn -version' does not work: run it, or './mvnw -version' if Maven is not installed, to see why." ;;
   *) fail "Maven 3.8 or newer is needed, and 'mvn' is $maven: get a newer one from https://maven.apache.org." ;;
 esac
 
