@@ -8,12 +8,13 @@ usage() {
   cat << 'END'
 Usage: installer/package.sh [OPTION]... [deb] [rpm] [tar]
 
-Writes the named packages (default: all), each with its own Java runtime, and an SBOM,
-third-party notices and SHA256SUMS.
+Writes the named packages (default: all), each with its own Java runtime and a Maven repository
+of the client libraries, and an SBOM, third-party notices and SHA256SUMS.
 
   --no-build         package installer/target/waystation as it is
   --fast             light compression and no class-data archive, for development
   --version VERSION  default: the Maven version, with -SNAPSHOT replaced by ~<commit time>
+  --sign KEY         sign SHA256SUMS, the .rpm and the Maven repository with this GnuPG key
   --output DIR       default: installer/target
 
 JAVA_HOME selects the JDK 25, MAINTAINER the "Name <address>" in the package metadata.
@@ -36,7 +37,9 @@ sources=$installer/src/package
 built=$installer/target/waystation
 output=$installer/target
 maintainer=${MAINTAINER:-Waystation maintainers <maintainers@waystation.invalid>}
-build=true fast=false version='' formats=()
+build=true fast=false version='' key='' formats=()
+MVN=$(command -v mvn || echo "$project/mvnw")
+export MVN
 
 parse_arguments() {
   while (($#)); do
@@ -45,6 +48,7 @@ parse_arguments() {
       --fast) fast=true ;;
       --version) version=${2:?--version needs a value} && shift ;;
       --output) output=$(realpath -m "${2:?--output needs a directory}") && shift ;;
+      --sign) key=${2:?--sign needs a key} && shift ;;
       deb | rpm | tar) formats+=("$1") ;;
       -h | --help) usage && exit ;;
       *) fail "unknown argument '$1'; see --help" 2 ;;
@@ -71,7 +75,7 @@ find_tools() {
   [[ $(uname -sm) == 'Linux x86_64' ]] || fail "packages can only be built on Linux x86-64"
   require jq jq
   require unzip unzip
-  $fast || require zip zip
+  require zip zip
   [[ ${formats[*]} != *deb* ]] || require dpkg-deb dpkg
   [[ ${formats[*]} != *rpm* ]] || require rpmbuild rpm
   for jdk in "${JAVA_HOME:-}" /usr/lib/jvm/* /usr/lib64/jvm/* /opt/java/*; do
@@ -80,6 +84,24 @@ find_tools() {
     fi
   done
   fail "no JDK 25 found; set JAVA_HOME to one"
+}
+
+# sign FILE: writes FILE.asc; with -, signs standard input.
+sign() {
+  gpg --batch --quiet --local-user "$key" --armor --detach-sign "$1"
+}
+
+check_key() {
+  require gpg gnupg
+  [[ ${formats[*]} != *rpm* ]] || require rpmsign rpm-sign
+  sign - < /dev/null > /dev/null || fail "cannot sign with the key '$key'; see 'gpg --list-secret-keys'" 2
+}
+
+sign_repository() {
+  local file
+  for file in "$tree"/maven/io/waystation/*/*/*.{jar,pom}; do
+    sign "$file"
+  done
 }
 
 stage_tree() {
@@ -203,6 +225,7 @@ package_rpm() {
   rpmbuild -bb --quiet --define "_topdir $work/rpmbuild" --define "_rpmdir $results" \
     --define "_dbpath $work/rpmdb" --define "_binary_payload $payload" --define "staged $root" \
     --define "package_version $version" --define "packager $maintainer" "$sources/rpm/waystation.spec"
+  [[ -z $key ]] || rpmsign --addsign --define "__gpg $(command -v gpg)" --define "_gpg_name $key" "$results"/*.rpm > /dev/null
 }
 
 package_tar() {
@@ -222,7 +245,9 @@ publish() {
   cd "$results"
   files=(*)
   sha256sum "${files[@]}" > SHA256SUMS
+  [[ -z $key ]] || sign SHA256SUMS
   mkdir -p "$output"
+  rm -f "$output/SHA256SUMS.asc"
   for file in *; do
     mv "$file" "$output"
     echo "$output/$file"
@@ -232,7 +257,8 @@ publish() {
 parse_arguments "$@"
 choose_version
 find_tools
-! $build || (cd "$project" && mvn -B -ntp -q clean package -DskipTests -pl installer -am)
+[[ -z $key ]] || check_key
+! $build || (cd "$project" && "$MVN" -B -ntp -q clean package -DskipTests -pl installer -am)
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
@@ -245,6 +271,8 @@ $fast || store_large_jars
 link_duplicates
 link_runtime
 "$sources/inventory.sh" "$project" "$tree" "$work/inventory"
+"$sources/repository.sh" "$project" "$tree" "$work/repository" "$jdk"
+[[ -z $key ]] || sign_repository
 $fast || archive_classes
 for format in "${formats[@]}"; do
   "package_$format"

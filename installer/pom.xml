@@ -12,7 +12,7 @@
   <artifactId>waystation-installer</artifactId>
   <packaging>pom</packaging>
   <name>Waystation installer</name>
-  <description>Assembles the installed tree: target/waystation/ and the same as a .tar.gz</description>
+  <description>Assembles the installed tree target/waystation/</description>
 
   <!--
     What is installed. Where a jar goes is decided by src/assembly/tree.xml:
@@ -24,7 +24,7 @@
       optional-plugins/       plugins that are loaded only after an administrator has installed them
       plugins/                our plugins (waystation-replication-*, waystation-dr-link, waystation-protocol-*)
       clients/                the JMS providers (waystation-jms-*), resource adapters (waystation-ra) and OpenMessaging driver, which the node does not load
-      sdk/                    the SPI with its javadoc, and the sample plugin's project
+      sdk/                    the SPI and the sample plugin's project
     A jar here must be an OSGi bundle; what a bundle of ours embeds does not belong here. Only direct dependencies are
     installed, so name each third-party bundle.
   -->
@@ -305,6 +305,28 @@
   <build>
     <plugins>
       <plugin>
+        <artifactId>maven-resources-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- For the packages' Maven repository. -->
+            <id>poms</id>
+            <phase>process-resources</phase>
+            <goals>
+              <goal>copy-resources</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}/poms</outputDirectory>
+              <resources>
+                <resource>
+                  <directory>src/poms</directory>
+                  <filtering>true</filtering>
+                </resource>
+              </resources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <artifactId>maven-assembly-plugin</artifactId>
         <executions>
           <execution>
@@ -322,22 +344,6 @@
               <attach>false</attach>
             </configuration>
           </execution>
-          <execution>
-            <id>archive</id>
-            <phase>package</phase>
-            <goals>
-              <goal>single</goal>
-            </goals>
-            <configuration>
-              <descriptors>
-                <descriptor>src/assembly/archive.xml</descriptor>
-              </descriptors>
-              <finalName>waystation-${project.version}</finalName>
-              <appendAssemblyId>false</appendAssemblyId>
-              <attach>false</attach>
-              <tarLongFileMode>posix</tarLongFileMode>
-            </configuration>
-          </execution>
         </executions>
       </plugin>
       <plugin>
@@ -345,31 +351,8 @@
         <artifactId>exec-maven-plugin</artifactId>
         <executions>
           <execution>
-            <id>spi-javadoc</id>
-            <phase>generate-resources</phase>
-            <goals>
-              <goal>exec</goal>
-            </goals>
-            <configuration>
-              <executable>javadoc</executable>
-              <classpathScope>compile</classpathScope>
-              <arguments>
-                <argument>-J-XX:TieredStopAtLevel=1</argument>
-                <argument>-J-XX:+UseSerialGC</argument>
-                <argument>@${project.basedir}/src/sdk/javadoc.options</argument>
-                <argument>-classpath</argument>
-                <classpath/>
-                <argument>-sourcepath</argument>
-                <argument>${project.basedir}/../bundles/spi/src/main/java</argument>
-                <argument>-d</argument>
-                <argument>${project.build.directory}/spi-javadoc</argument>
-              </arguments>
-            </configuration>
-          </execution>
-          <execution>
-            <!-- Between the tree and the archive of it. -->
             <id>classes</id>
-            <phase>prepare-package</phase>
+            <phase>package</phase>
             <goals>
               <goal>exec</goal>
             </goals>

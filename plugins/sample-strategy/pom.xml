@@ -18,7 +18,15 @@
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <waystation.version>0.1.0-SNAPSHOT</waystation.version>
+    <waystation.repository>file:///usr/lib/waystation/maven</waystation.repository>
   </properties>
+
+  <repositories>
+    <repository>
+      <id>waystation</id>
+      <url>${waystation.repository}</url>
+    </repository>
+  </repositories>
 
   <dependencies>
     <dependency>

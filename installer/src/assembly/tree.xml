@@ -54,13 +54,8 @@
       </includes>
       <fileMode>0644</fileMode>
     </fileSet>
-    <fileSet>
-      <directory>${project.build.directory}/spi-javadoc</directory>
-      <outputDirectory>sdk/javadoc</outputDirectory>
-      <fileMode>0644</fileMode>
-    </fileSet>
   </fileSets>
-  <!-- POMs without a parent, so that users can install the client jars in their own Maven repository. -->
+  <!-- POMs without a parent, which the packages' Maven repository uses too. -->
   <files>
     <file>
       <source>src/clients/waystation-jms-javax.pom</source>

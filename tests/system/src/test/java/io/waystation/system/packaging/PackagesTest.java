@@ -40,15 +40,8 @@ class PackagesTest {
     @BeforeAll
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
     static void buildPackages() throws Exception {
-        String missing =
-                Shell.HOST.run(
-                        """
-                        [ $(id -u) = 0 ] || echo root
-                        for tool in debootstrap systemd-nspawn lintian rpmbuild jq zip unzip; do
-                          command -v $tool > /dev/null || echo $tool
-                        done
-                        """);
-        Prerequisites.require(missing.isEmpty(), "the package tests need " + missing);
+        Prerequisites.require(Shell.HOST.run("id -u").equals("0"), "the package tests need root");
+        Shell.HOST.require("debootstrap systemd-nspawn lintian rpmbuild jq zip unzip");
         if (!Boolean.getBoolean("packages.reuse")) {
             Shell.HOST.run(
                     """

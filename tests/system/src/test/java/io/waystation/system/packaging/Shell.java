@@ -3,6 +3,7 @@ package io.waystation.system.packaging;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.system.server.Locations;
+import io.waystation.system.server.Prerequisites;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -54,6 +55,13 @@ record Shell(List<String> prefix) {
             process.destroy();
             Files.delete(output);
         }
+    }
+
+    /** Skips the test unless these programs, separated by spaces, are installed. */
+    void require(String programs) throws IOException, InterruptedException {
+        String missing =
+                run("for p in $1; do command -v $p > /dev/null || echo $p; done", programs);
+        Prerequisites.require(missing.isEmpty(), "the package tests need " + missing);
     }
 
     Shell within(String... command) {
