@@ -19,7 +19,6 @@
       <artifactId>waystation-test-harness</artifactId>
       <version>${project.version}</version>
     </dependency>
-    <!-- In a folder of its own: it comes with another netty than RocketMQ's. -->
     <dependency>
       <groupId>io.waystation</groupId>
       <artifactId>waystation-client</artifactId>
@@ -46,7 +45,7 @@
       <groupId>org.lmdbjava</groupId>
       <artifactId>lmdbjava</artifactId>
     </dependency>
-    <!-- Compiled against; run from the folder of the published jars, so with the netty that they come with. -->
+    <!-- Their dependencies come from tests/system/rocketmq-5.5.0. -->
     <dependency>
       <groupId>org.apache.rocketmq</groupId>
       <artifactId>rocketmq-client</artifactId>
@@ -84,7 +83,6 @@
       </exclusions>
     </dependency>
     <dependency>
-      <!-- In a folder of its own: it has its own copies of the compression libraries. -->
       <groupId>org.apache.rocketmq</groupId>
       <artifactId>rocketmq-client-java</artifactId>
       <version>${rocketmq-client-java.version}</version>
@@ -135,48 +133,4 @@
       <scope>runtime</scope>
     </dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>class-path</id>
-            <phase>package</phase>
-            <goals>
-              <goal>copy-dependencies</goal>
-            </goals>
-            <configuration>
-              <outputDirectory>${project.build.directory}/lib</outputDirectory>
-              <includeScope>runtime</includeScope>
-            </configuration>
-          </execution>
-          <execution>
-            <id>own-client</id>
-            <phase>package</phase>
-            <goals>
-              <goal>copy-dependencies</goal>
-            </goals>
-            <configuration>
-              <outputDirectory>${project.build.directory}/client-lib</outputDirectory>
-              <includeScope>provided</includeScope>
-              <includeGroupIds>io.waystation,io.netty,io.openmessaging,org.slf4j</includeGroupIds>
-            </configuration>
-          </execution>
-          <execution>
-            <id>grpc-client</id>
-            <phase>package</phase>
-            <goals>
-              <goal>copy-dependencies</goal>
-            </goals>
-            <configuration>
-              <outputDirectory>${project.build.directory}/grpc-lib</outputDirectory>
-              <includeArtifactIds>rocketmq-client-java</includeArtifactIds>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
 </project>

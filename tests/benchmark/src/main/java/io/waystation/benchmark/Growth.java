@@ -1,6 +1,7 @@
 package io.waystation.benchmark;
 
 import io.waystation.benchmark.ReplicationSetup.Running;
+import io.waystation.benchmark.dr.Deployment;
 import io.waystation.benchmark.driver.Clients;
 import io.waystation.benchmark.load.Mode;
 import io.waystation.benchmark.load.SendLoad;
@@ -16,6 +17,7 @@ import java.io.File;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -54,6 +56,7 @@ final class Growth {
     private int seconds;
 
     public static void main(String[] arguments) {
+        Deployment.killNodesOnExit();
         System.exit(new CommandLine(new Growth()).execute(arguments));
     }
 
@@ -75,8 +78,11 @@ final class Growth {
                 ReplicationSetup.nodes(
                         "sync",
                         2,
-                        "broker.retention.bytes=" + bytes,
-                        "store.segment.bytes=" + bytes / SEGMENTS_RETAINED)) {
+                        Map.of(
+                                "broker.retention.bytes",
+                                Long.toString(bytes),
+                                "store.segment.bytes",
+                                Long.toString(bytes / SEGMENTS_RETAINED)))) {
             LoadInterval.printHeader("both nodes");
             running.send(List.of(TOPIC), load -> sendAndConsume(running, load, intervals));
         }
@@ -92,7 +98,7 @@ final class Growth {
             for (int i = 1; i <= intervals; i++) {
                 received.reset();
                 LoadInterval interval = measure(running, load);
-                long storedMiB = bytesIn(running.directories().getFirst().toFile()) >> 20;
+                long storedMiB = bytesIn(running.directory().toFile()) >> 20;
                 interval.print(
                         i * seconds
                                 + " s: "

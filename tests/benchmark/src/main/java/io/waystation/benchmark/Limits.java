@@ -1,5 +1,7 @@
 package io.waystation.benchmark;
 
+import io.waystation.benchmark.dr.Deployment;
+
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -22,6 +24,7 @@ import java.util.List;
 final class Limits {
 
     public static void main(String[] arguments) {
+        Deployment.killNodesOnExit();
         System.exit(new CommandLine(new Limits()).execute(arguments));
     }
 

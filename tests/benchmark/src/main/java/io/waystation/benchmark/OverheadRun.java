@@ -1,11 +1,9 @@
 package io.waystation.benchmark;
 
+import io.waystation.benchmark.driver.WaystationDriver;
+import io.waystation.benchmark.load.Mode;
 import io.waystation.benchmark.load.SendLoad;
-import io.waystation.client.ClientOptions;
-import io.waystation.client.Message;
-import io.waystation.client.Producer;
-import io.waystation.client.ProducerOptions;
-import io.waystation.client.Waystation;
+import io.waystation.benchmark.load.Target;
 import io.waystation.drill.cluster.FreePorts;
 import io.waystation.store.lmdb.env.Directories;
 import io.waystation.system.server.MessageServer;
@@ -20,20 +18,13 @@ import java.net.Socket;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 
 /** Measures and prints the overhead of metrics scrapes and idle connections on one node. */
 final class OverheadRun {
-    private static final int THREADS = 16;
     private static final int SCRAPES = 100;
     private static final int IDLE_CONNECTIONS = 10_000;
     private static final int WARM_UP_PERIODS = 8;
-    private static final byte[] BODY = new byte[SendLoad.BODY_BYTES];
 
     private final int consolePort = FreePorts.allocate(1);
     private final MessageServer server =
@@ -58,11 +49,13 @@ final class OverheadRun {
     }
 
     private void measure() throws Exception {
-        try (Waystation client = Waystation.connect(ClientOptions.of(server.nameServer()))) {
-            Producer producer = client.producer(ProducerOptions.group("P-plain"));
-            sendRate(producer, THREADS, duration.multipliedBy(WARM_UP_PERIODS));
+        Target target =
+                new Target(server.nameServer(), null, false, new Target.JmsOptions(1, 1, 0));
+        try (WaystationDriver client = new WaystationDriver(target)) {
+            SendLoad load = new SendLoad(() -> client.sender("T-overhead"));
+            load.run(Mode.SYNC_16, duration.multipliedBy(WARM_UP_PERIODS));
             measureScrapes();
-            compareIdleConnections(producer);
+            compareIdleConnections(load);
         }
     }
 
@@ -84,39 +77,20 @@ final class OverheadRun {
         }
     }
 
-    private void compareIdleConnections(Producer producer) throws Exception {
-        double without = sendRate(producer, 1, duration);
+    private void compareIdleConnections(SendLoad load) throws Exception {
+        double without = load.run(Mode.SYNC_1, duration).perSecond();
         URI broker = URI.create("tcp://" + server.brokerAddress());
         List<Socket> idle = new ArrayList<>();
         try {
             while (idle.size() < IDLE_CONNECTIONS) {
                 idle.add(new Socket(broker.getHost(), broker.getPort()));
             }
-            double with = sendRate(producer, 1, duration);
+            double with = load.run(Mode.SYNC_1, duration).perSecond();
             print("Idle connections (" + cost.openFiles() + " open files)", without, with);
         } finally {
             for (Socket socket : idle) {
                 socket.close();
             }
-        }
-    }
-
-    private static double sendRate(Producer producer, int threads, Duration time) throws Exception {
-        long startNs = System.nanoTime();
-        Callable<Long> sender =
-                () -> {
-                    long sent = 0;
-                    for (; System.nanoTime() - startNs < time.toNanos(); sent++) {
-                        producer.send(Message.of("T-overhead", BODY));
-                    }
-                    return sent;
-                };
-        try (ExecutorService pool = Executors.newFixedThreadPool(threads)) {
-            long total = 0;
-            for (Future<Long> sent : pool.invokeAll(Collections.nCopies(threads, sender))) {
-                total += sent.get();
-            }
-            return total * 1e9 / (System.nanoTime() - startNs);
         }
     }
 

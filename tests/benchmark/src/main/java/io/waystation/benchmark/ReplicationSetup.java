@@ -1,14 +1,14 @@
 package io.waystation.benchmark;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-
+import io.waystation.benchmark.dr.Deployment;
 import io.waystation.benchmark.driver.Clients;
 import io.waystation.benchmark.load.SendLoad;
+import io.waystation.benchmark.load.Waits;
 import io.waystation.benchmark.servers.RocketMqGroup;
+import io.waystation.drill.cluster.ClusterPlan;
+import io.waystation.drill.cluster.LocalCluster;
+import io.waystation.drill.cluster.NodeStatus;
 import io.waystation.store.lmdb.env.Directories;
-import io.waystation.system.server.CommandLine;
-import io.waystation.system.server.CommandLine.Outcome;
 import io.waystation.system.server.MessageServer;
 import io.waystation.system.server.ProcessCost;
 import io.waystation.system.server.ServerKind;
@@ -16,12 +16,10 @@ import io.waystation.system.server.ServerSettings;
 
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
 
-import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /** The deployments of the {@code limits} and {@code growth} commands. */
 enum ReplicationSetup {
@@ -41,7 +39,7 @@ enum ReplicationSetup {
      * @param pids the process ids of the brokers: the master, which is the busiest, and any other
      *     replicas
      */
-    record Running(String nameServer, List<Long> pids, List<Path> directories, Runnable shutdown)
+    record Running(String nameServer, List<Long> pids, Path directory, Runnable shutdown)
             implements AutoCloseable {
 
         /** Returns the combined cost of all brokers. */
@@ -63,12 +61,11 @@ enum ReplicationSetup {
         @Override
         public void close() {
             shutdown.run();
-            directories.forEach(Directories::delete);
         }
     }
 
     /** Starts the deployment, as a pair if it is a master with slaves. */
-    Running start() throws IOException, InterruptedException {
+    Running start() {
         return start(PAIR);
     }
 
@@ -77,13 +74,13 @@ enum ReplicationSetup {
      *
      * @param syncReplicas the number of replicas of a master with slaves; Raft always has three
      */
-    Running start(int syncReplicas) throws IOException, InterruptedException {
+    Running start(int syncReplicas) {
         ServerSettings shipped = ServerSettings.defaults().asShipped();
         return switch (this) {
             case NODE -> servers(List.of(ServerKind.WAYSTATION.create(shipped)));
             case ROCKETMQ -> servers(RocketMqGroup.create(1, false, shipped));
-            case NODE_SYNC -> nodes("sync", syncReplicas);
-            case NODE_RAFT -> nodes("raft", THREE);
+            case NODE_SYNC -> nodes("sync", syncReplicas, Map.of());
+            case NODE_RAFT -> nodes("raft", THREE, Map.of());
             case ROCKETMQ_SYNC -> servers(RocketMqGroup.create(syncReplicas, false, shipped));
             case ROCKETMQ_DLEDGER -> servers(RocketMqGroup.create(THREE, true, shipped));
         };
@@ -94,45 +91,22 @@ enum ReplicationSetup {
         return new Running(
                 servers.getFirst().nameServer(),
                 servers.stream().map(server -> server.pids().getLast()).toList(),
-                servers.stream().map(MessageServer::directory).toList(),
-                () -> servers.forEach(MessageServer::close));
+                servers.getFirst().directory(),
+                () -> {
+                    servers.forEach(MessageServer::close);
+                    servers.forEach(server -> Directories.delete(server.directory()));
+                });
     }
 
-    /** Starts a local cluster whose nodes have the given {@code key=value} settings. */
-    static Running nodes(String strategy, int count, String... settings)
-            throws IOException, InterruptedException {
-        Path directory = ServerKind.WAYSTATION.newDirectory();
-        String[] options =
-                Stream.concat(
-                                Stream.of(
-                                        "--nodes=" + count, "--groups=1", "--strategy=" + strategy),
-                                Stream.of(settings).map("-D"::concat))
-                        .toArray(String[]::new);
-        String started = cluster(directory, "start", options);
-        JsonNode status = new ObjectMapper().readTree(cluster(directory, "status", "--json"));
+    /** Starts a local cluster with one group. */
+    static Running nodes(String strategy, int count, Map<String, String> settings) {
+        Deployment nodes = new Deployment(new ClusterPlan(count, 1, strategy, settings));
+        LocalCluster cluster = nodes.cluster();
+        cluster.start(Waits.LIMIT);
         return new Running(
-                started.strip().substring(started.strip().lastIndexOf('=') + 1),
-                status.findValues("pid").stream().map(JsonNode::asLong).toList(),
-                List.of(directory),
-                () -> stop(directory));
-    }
-
-    private static void stop(Path directory) {
-        try {
-            String unused = cluster(directory, "stop");
-        } catch (IOException | InterruptedException e) {
-            throw new IllegalStateException(e);
-        }
-    }
-
-    private static String cluster(Path directory, String command, String... options)
-            throws IOException, InterruptedException {
-        List<String> all = new ArrayList<>(List.of("local-cluster", command, "--dir=" + directory));
-        all.addAll(List.of(options));
-        Outcome outcome = CommandLine.run("", all.toArray(String[]::new));
-        if (outcome.code() != 0) {
-            throw new IllegalStateException(all + ": " + outcome.err());
-        }
-        return outcome.out();
+                cluster.nameServers(),
+                cluster.status().nodes().stream().map(NodeStatus::pid).toList(),
+                nodes.directory(),
+                nodes::close);
     }
 }

@@ -47,7 +47,7 @@ public final class Deployment implements AutoCloseable {
                 Locations.installation());
     }
 
-    Deployment(ClusterPlan plan) {
+    public Deployment(ClusterPlan plan) {
         this(plan, Locations.installation());
     }
 
@@ -98,7 +98,7 @@ public final class Deployment implements AutoCloseable {
         return cluster;
     }
 
-    Path directory() {
+    public Path directory() {
         return directory;
     }
 
