@@ -5,9 +5,14 @@ import io.waystation.management.alert.Alarm.Cause;
 import io.waystation.management.alert.ThresholdRules.Rule;
 import io.waystation.management.metrics.JmsLoad;
 import io.waystation.management.metrics.JmsSample;
+import io.waystation.management.state.BridgeOutline;
 
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Derives alarms from the figures of all JMS destinations. Not thread-safe. */
 public final class JmsAlarmRules {
@@ -26,14 +31,36 @@ public final class JmsAlarmRules {
                                     JmsLoad::deadLetters)),
                     JmsLoad::subject,
                     new Cause("JMS_MORE", ""));
+    private Map<Cause, Long> previous = Map.of();
 
     /**
      * Returns the alarm conditions that hold, each with its measured value. While the figures are
      * unknown it returns the last result, so that a failover does not end an alarm.
      */
     public Map<Cause, Long> find(KeyValues settings, JmsSample sample) {
-        return sample.state() == JmsSample.State.UNKNOWN
-                ? rules.previous()
-                : rules.find(settings, sample.destinations().values());
+        if (sample.state() != JmsSample.State.UNKNOWN) {
+            Map<Cause, Long> found =
+                    new HashMap<>(rules.find(settings, sample.destinations().values()));
+            missingBridges(settings, sample)
+                    .forEach(name -> found.put(new Cause("BRIDGE_MISSING", name), 0L));
+            previous = Map.copyOf(found);
+        }
+        return previous;
+    }
+
+    /** Finds the bridges of which a restore or the other site has brought only the state. */
+    private static Set<String> missingBridges(KeyValues settings, JmsSample sample) {
+        Set<String> names =
+                sample.destinations().values().stream()
+                        .filter(
+                                load ->
+                                        load.figures().consumers() == 0
+                                                && load.figures().depth() > 0)
+                        .flatMap(load -> BridgeOutline.ownerOf(load.name()).stream())
+                        .collect(Collectors.toCollection(HashSet::new));
+        if (!names.isEmpty()) {
+            BridgeOutline.allIn(settings).forEach(bridge -> names.remove(bridge.name()));
+        }
+        return names;
     }
 }

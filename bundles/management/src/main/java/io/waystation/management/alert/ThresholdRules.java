@@ -69,10 +69,6 @@ public final class ThresholdRules<T> {
         return previous;
     }
 
-    Map<Cause, Long> previous() {
-        return previous;
-    }
-
     /** Sorts the listed alarms first, because one that lost its place would be notified as over. */
     private List<T> exceeding(Rule<T> rule, long threshold, Collection<T> objects) {
         return objects.stream()

@@ -177,6 +177,11 @@ public record Finding(
                 "These users and settings differ between the sites: {1}. They follow within"
                     + " seconds; otherwise the log of the first group''s master at each site says"
                     + " why."),
+        SITE_BRIDGES_DIFFER(
+                Severity.WARNING,
+                "These JMS bridges are missing or different at one site, so they would not continue"
+                    + " as they are after a failover: {1}. Create, pause and delete bridges at both"
+                    + " sites."),
         SITE_NOT_COMPARED(Severity.WARNING, "The settings of the sites cannot be compared: {1}"),
         SITES_UNKNOWN(Severity.WARNING, "The state of the sites is unknown: {1}"),
         SITE_LOSES_MESSAGES(

@@ -4,6 +4,7 @@ import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.rpc.NodeCall;
 import io.waystation.management.rpc.NodeCalls;
+import io.waystation.management.state.BridgeOutline;
 import io.waystation.management.state.LocalSettings;
 import io.waystation.spi.settings.Owner;
 import io.waystation.spi.settings.Setting;
@@ -115,6 +116,7 @@ public record SiteComparison(LocalSite local) {
                 settings,
                 local.sections(ledger).digests(local.shared().current()),
                 Authorities.of(local.issuers()),
-                ledger.knownAuthorities());
+                ledger.knownAuthorities(),
+                BridgeOutline.allIn(local.shared().current()));
     }
 }

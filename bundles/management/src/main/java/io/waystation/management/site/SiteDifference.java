@@ -17,6 +17,8 @@ public record SiteDifference(Kind kind, String subject) {
         SITE_CA_REPLACED,
         /** The subject lists the mirrored sections that are not the same. */
         SITE_NOT_MERGED,
+        /** The subject lists the JMS bridges that one site lacks or defines differently. */
+        SITE_BRIDGES_DIFFER,
         /** The subject says why the sites cannot be compared. */
         SITE_NOT_COMPARED
     }

@@ -1,11 +1,14 @@
 package io.waystation.management.site;
 
 import io.waystation.management.site.SiteDifference.Kind;
+import io.waystation.management.state.BridgeOutline;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The configuration in force at one site that the other site needs too. Immutable.
@@ -14,13 +17,15 @@ import java.util.SortedSet;
  * @param sections the hash of each mirrored section
  * @param authorities this site's CAs
  * @param knownOfOther the other site's CAs, as clients were given them
+ * @param bridges the JMS bridges
  */
 record SiteProfile(
         String site,
         Map<String, SortedSet<String>> settings,
         Map<String, String> sections,
         Authorities authorities,
-        Authorities knownOfOther) {
+        Authorities knownOfOther,
+        List<BridgeOutline> bridges) {
     static final String TLS_MODE = "tls.mode";
 
     /**
@@ -43,7 +48,21 @@ record SiteProfile(
         if (!unmerged.isEmpty()) {
             found.add(new SiteDifference(Kind.SITE_NOT_MERGED, String.join(", ", unmerged)));
         }
+        String unlike =
+                Stream.concat(bridgesLackingAt(other), other.bridgesLackingAt(this))
+                        .distinct()
+                        .sorted()
+                        .collect(Collectors.joining(", "));
+        if (!unlike.isEmpty()) {
+            found.add(new SiteDifference(Kind.SITE_BRIDGES_DIFFER, unlike));
+        }
         return found;
+    }
+
+    private Stream<String> bridgesLackingAt(SiteProfile other) {
+        return bridges.stream()
+                .filter(each -> !other.bridges.contains(each))
+                .map(BridgeOutline::name);
     }
 
     List<String> sitesWithReplacedCa(SiteProfile other) {

@@ -881,6 +881,21 @@
   page: bridges
   manual: tasks/migrate-jms.md#monitoring
 
+- name: BRIDGE_MISSING
+  severity: warning
+  scope: cluster
+  condition: a restore or a change of the primary site has left the state of a JMS bridge without the bridge
+  en:
+    title: JMS bridge missing
+    message: Bridge {of} moves no messages, because bridges are neither restored nor copied between sites
+    remedy: Install the plugin migration-jms and create the bridge under the same name. If it is obsolete, delete its queue waystation.NAME.state.
+  zh:
+    title: 缺少 JMS 桥接
+    message: 桥接 {of} 未在转发消息，因为桥接不会随备份恢复，也不会在站点间复制
+    remedy: 请安装插件 migration-jms，并以相同名称创建该桥接。如已不再需要，请删除其队列 waystation.NAME.state。
+  page: plugins
+  manual: tasks/migrate-jms.md#second-site-and-backups
+
 - name: BRIDGE_SET_ASIDE
   severity: warning
   scope: node
