@@ -83,6 +83,11 @@ final class BridgeConsoleTest {
         oldBroker.stop();
         browser.seeText("#bridge-problems", "Check that it runs");
         browser.picture("bridges-failed");
+        browser.choose("#language", "中文");
+        browser.seeText("#bridge-problems", "不可达");
+        browser.picture("bridges-failed-chinese");
+        browser.choose("#language", "English");
+        browser.seeText("#bridge-problems", "Check that it runs");
 
         delete("#bridges", "back");
         delete("#bridges", "orders");

@@ -196,6 +196,9 @@ final class BridgeRunner {
                         obstacle);
                 failure = transfer.awaitFailure(MEASUREMENT_INTERVAL);
                 retryMs = failure.isEmpty() ? RETRY_MS_MIN : retryMs;
+                if (transfer.hasEnded()) {
+                    break;
+                }
             }
             failure.ifPresent(this::reportFailure);
         } finally {

@@ -18,6 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -69,9 +70,7 @@ public final class LocalBridges implements AutoCloseable {
                 Duration.ofSeconds(5),
                 () -> runners.values().forEach(BridgeRunner::sendHeartbeat));
         copying.repeat(
-                Duration.ZERO,
-                Duration.ofSeconds(10),
-                () -> ifAvailable(() -> clients.follow(Definitions.in(store))));
+                Duration.ZERO, Duration.ofSeconds(10), () -> ifAvailable(this::updateClients));
     }
 
     private static void ifAvailable(Runnable task) {
@@ -81,6 +80,14 @@ public final class LocalBridges implements AutoCloseable {
             // The status and the alarms show the cause.
             LOG.debug("Failed to update the bridges; will retry: {}", e.getMessage());
         }
+    }
+
+    private void updateClients() {
+        Definitions definitions = Definitions.in(store);
+        Set<RemoteBroker> used = new HashSet<>(definitions.brokers());
+        runners.values().forEach(each -> used.add(each.assignment.broker()));
+        clients.retain(used);
+        clients.follow(definitions);
     }
 
     private void assign() {
@@ -252,6 +259,7 @@ public final class LocalBridges implements AutoCloseable {
             for (BridgeRunner runner : runners.values()) {
                 runner.stopAndWait();
             }
+            clients.retain(Set.of());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

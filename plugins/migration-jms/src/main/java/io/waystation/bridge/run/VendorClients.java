@@ -13,12 +13,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -52,8 +54,7 @@ public final class VendorClients {
      * ones.
      */
     void follow(Definitions definitions) {
-        // The garbage collector closes their jars. A client's threads can need them until they end.
-        loaded.keySet().retainAll(definitions.brokers());
+
         Set<String> used =
                 definitions.brokers().stream()
                         .flatMap(each -> each.files().values().stream())
@@ -71,6 +72,26 @@ public final class VendorClients {
                         "Failed to copy a file of a remote broker; will retry: {}", e.getMessage());
             }
         }
+    }
+
+    /** Unloads the clients of all other brokers. The garbage collector closes their jars. */
+    void retain(Collection<RemoteBroker> used) {
+        loaded.forEach(
+                (broker, loading) -> {
+                    if (!used.contains(broker)
+                            && loading.isDone()
+                            && loaded.remove(broker, loading)
+                            && loading.state() == Future.State.SUCCESS) {
+                        try {
+                            loading.resultNow().stopThreads();
+                        } catch (ReflectiveOperationException | LinkageError e) {
+                            LOG.warn(
+                                    "Failed to stop the former client of {}: {}",
+                                    broker.name(),
+                                    VendorErrors.summary(e));
+                        }
+                    }
+                });
     }
 
     /** Returns the client that all bridges of a broker share. */

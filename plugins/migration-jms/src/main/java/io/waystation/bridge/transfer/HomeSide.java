@@ -73,9 +73,9 @@ public final class HomeSide {
     }
 
     /** Deletes the notices of the inbound messages that are about to be retried. */
-    void deleteRetriedNotices() {
+    void deleteNotices(String selector) {
         if (setAside() > 0) {
-            destinations.purge(aside, Marks.dueForRetry(bridge));
+            destinations.purge(aside, selector);
         }
     }
 

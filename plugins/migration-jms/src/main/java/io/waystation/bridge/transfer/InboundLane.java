@@ -1,14 +1,10 @@
 package io.waystation.bridge.transfer;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.waystation.bridge.home.StateRecord;
-import io.waystation.bridge.vendor.MessageConversion;
 import io.waystation.bridge.vendor.VendorErrors;
 import io.waystation.spi.text.Text;
 import io.waystation.wire.WireException;
 import io.waystation.wire.jms.JmsAddress;
-import io.waystation.wire.jms.JmsBodyType;
 import io.waystation.wire.jms.JmsError;
 import io.waystation.wire.jms.JmsField;
 import io.waystation.wire.jms.JmsFields;
@@ -26,13 +22,11 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-import javax.jms.DeliveryMode;
 import javax.jms.Destination;
 import javax.jms.JMSException;
 import javax.jms.Message;
 import javax.jms.MessageConsumer;
 import javax.jms.MessageFormatException;
-import javax.jms.MessageProducer;
 import javax.jms.Session;
 
 /**
@@ -42,7 +36,16 @@ import javax.jms.Session;
 final class InboundLane extends Lane {
     private static final long LINGER_MS = 1;
     private static final long BATCH_NS_MAX = TimeUnit.MILLISECONDS.toNanos(50);
+
+    /**
+     * A batch that reaches this size waits longer, because throughput then matters more than delay.
+     */
+    private static final int BUSY_MESSAGES = 100;
+
+    private static final long BUSY_LINGER_MS = 20;
+    private static final long BUSY_BATCH_NS_MAX = TimeUnit.MILLISECONDS.toNanos(200);
     private static final long FULL_PAUSE_MS = 200;
+    private static final long DENIED_PAUSE_MS = 5_000;
 
     /** Each attempt to store a large message writes its body to the log. */
     private static final long UPLOAD_PAUSE_MS = 20_000;
@@ -53,16 +56,19 @@ final class InboundLane extends Lane {
     private final MessageConsumer consumer;
     private final JmsAddress target;
     private final int slot;
+    private final RemoteAside aside = new RemoteAside(this);
 
     // The current batch.
     private final List<Item> items = new ArrayList<>();
     private final Set<String> received = new HashSet<>();
     private final List<String> stored = new ArrayList<>();
+    private final List<String> left = new ArrayList<>();
     private final Set<OpenRequests.Request> answered = new HashSet<>();
     private @Nullable StateRecord receipt;
     private long bytes;
 
     private volatile int held;
+    private volatile int fullBatch;
 
     /**
      * A message to store.
@@ -87,30 +93,56 @@ final class InboundLane extends Lane {
         return held;
     }
 
+    /** Returns the size of the latest batch if the source has filled it, or else 0. Thread-safe. */
+    int fullBatch() {
+        return fullBatch;
+    }
+
     @Override
     void moveBatch() throws JMSException, InterruptedException {
-        Message message = consumer.receive(IDLE_MS);
-        if (message == null) {
+        Message first = consumer.receive(IDLE_MS);
+        if (first == null) {
+            fullBatch = 0;
             return;
         }
-        long startNs = System.nanoTime();
-        for (int count = 1; message != null; count++) {
-            take(message);
-            boolean isFull =
-                    count == BATCH_MESSAGES_MAX
-                            || bytes >= BATCH_BYTES
-                            || System.nanoTime() - startNs > BATCH_NS_MAX;
-            message = isFull ? null : consumer.receive(LINGER_MS);
+        // A redelivered message is committed alone, so that no later one rolls it back again.
+        if (!transfer.receipts.isStored(String.valueOf(first.getJMSMessageID()))) {
+            fullBatch = collect(first);
         }
         storeAll();
+        if (!left.isEmpty()) {
+            // A commit would consume them. The receipt covers the rest of the batch.
+            transfer.left.store(left);
+            answered.forEach(transfer.requests::close);
+            transfer.restart();
+            return;
+        }
         session.commit();
         replaceReceipt(null);
         answered.forEach(transfer.requests::close);
-        Stream.of(items, received, stored, answered).forEach(Collection::clear);
+        Stream.of(received, stored, answered).forEach(Collection::clear);
         bytes = 0;
     }
 
-    private void take(Message message) throws JMSException {
+    /** Receives a batch, and returns its size if it is full, or else 0. */
+    private int collect(Message first) throws JMSException, InterruptedException {
+        long startNs = System.nanoTime();
+        Message message = first;
+        for (int count = 1; message != null; count++) {
+            take(message);
+            if (count == BATCH_MESSAGES_MAX || bytes >= BATCH_BYTES) {
+                return count;
+            }
+            boolean isBusy = count >= BUSY_MESSAGES;
+            if (System.nanoTime() - startNs > (isBusy ? BUSY_BATCH_NS_MAX : BATCH_NS_MAX)) {
+                break;
+            }
+            message = consumer.receive(isBusy ? BUSY_LINGER_MS : LINGER_MS);
+        }
+        return 0;
+    }
+
+    private void take(Message message) throws JMSException, InterruptedException {
         String id = message.getJMSMessageID();
         // A client that reconnects by itself can deliver a message twice in one transaction.
         if (id != null && (transfer.receipts.isStored(id) || !received.add(id))) {
@@ -181,49 +213,43 @@ final class InboundLane extends Lane {
     }
 
     /**
-     * Moves a message that Waystation cannot hold to a queue at its broker, and stores a notice.
+     * Keeps a message that Waystation cannot hold at its broker, and adds a notice. If it can be
+     * neither moved nor passed over, the lane waits, because rollbacks would make it a dead letter.
      */
-    private void setAside(Message message, String reason) throws JMSException {
+    private void setAside(Message message, String reason)
+            throws JMSException, InterruptedException {
         String id = message.getJMSMessageID();
-        Map<String, @Nullable Object> properties = MessageConversion.properties(message);
-        JmsFields original =
-                new JmsFields()
-                        .with(JmsField.PROPERTIES, properties)
-                        .with(JmsField.EXPIRATION, message.getJMSExpiration());
-        if (source == Source.ASIDE) {
-            Marks.restore(original);
-        } else {
-            properties.put(Marks.MESSAGE_ID, id);
-            properties.put(Marks.TIMESTAMP, message.getJMSTimestamp());
+        // A new selector would replace a durable subscription, and discard its messages.
+        boolean isInQueue = !bridge.movesTopic() || source != Source.DESTINATION;
+        for (String refusal = aside.refusal(); !refusal.isEmpty(); refusal = aside.refusal()) {
+            if (isInQueue && id != null && transfer.left.canAdd(id, left.size())) {
+                left.add(id);
+                addNotice("left", id, aside.noticeOfLeft(id, reason, refusal));
+                return;
+            }
+            storeAll();
+            held = 1;
+            report(
+                    Text.of(
+                            "BRIDGE_ASIDE_REFUSED",
+                            "A message cannot be moved ({0}), and {1} refuses to set it aside"
+                                + " ({2}). Let the bridge send to and consume the queue {3} there",
+                            reason,
+                            bridge.broker(),
+                            refusal,
+                            bridge.asideQueue()));
+            transfer.pause(DENIED_PAUSE_MS);
         }
-        Marks.setAside(original, bridge, reason, !movesReplies());
-        List<String> refused = MessageConversion.replaceProperties(message, properties);
-        try (MessageProducer producer =
-                session.createProducer(session.createQueue(bridge.asideQueue()))) {
-            producer.send(message, DeliveryMode.PERSISTENT, message.getJMSPriority(), 0);
-        }
-        // Its key differs from the message's, which may be moved after all if this transaction
-        // fails.
-        String key = id == null ? null : "aside " + id;
+        addNotice("aside", id, aside.move(message, reason));
+    }
+
+    /**
+     * Its key differs from the message's, which may be moved after all if the transaction fails.
+     */
+    private void addNotice(String kind, @Nullable String id, JmsFields notice) throws JMSException {
+        String key = id == null ? null : kind + " " + bridge.retries() + " " + id;
         if (key == null || !transfer.receipts.isStored(key)) {
-            String text =
-                    "%s. Message %s is in the queue %s at %s%s."
-                            .formatted(
-                                    reason,
-                                    properties.get(Marks.MESSAGE_ID),
-                                    bridge.asideQueue(),
-                                    bridge.broker(),
-                                    refused.isEmpty()
-                                            ? ""
-                                            : ", whose client refused to copy the properties "
-                                                    + refused);
-            JmsFields notice =
-                    new JmsFields()
-                            .with(JmsField.MESSAGE_ID, id)
-                            .with(JmsField.TIMESTAMP, System.currentTimeMillis())
-                            .with(JmsField.BODY_TYPE, JmsBodyType.TEXT)
-                            .with(JmsField.BODY, text.getBytes(UTF_8));
-            add(key, Marks.setAside(notice, bridge, reason, !movesReplies()));
+            add(key, notice);
         }
     }
 
@@ -249,12 +275,14 @@ final class InboundLane extends Lane {
                 if (!isRefusal(e)) {
                     throw e;
                 }
+                fullBatch = 0;
                 size = Math.max(1, part.size() / 2);
                 if (part.size() == 1) {
                     items.set(from, afterRefusal(part.getFirst(), e));
                 }
             }
         }
+        items.clear();
         held = 0;
     }
 

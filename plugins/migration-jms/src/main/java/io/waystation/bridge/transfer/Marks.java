@@ -21,6 +21,9 @@ final class Marks {
     /** The pair of topics between which a message has crossed, so that it does not cross back. */
     static final String CROSSED = "WaystationCrossed";
 
+    /** Marks the notice of one of the {@link LeftMessages}. */
+    static final String LEFT = "WaystationAsideInPlace";
+
     private static final String REASON = "WaystationAsideReason";
     private static final String RETRIES = "WaystationAsideRetries";
     private static final String ROUTE = "WaystationAsideRoute";

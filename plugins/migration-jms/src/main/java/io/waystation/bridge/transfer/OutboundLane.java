@@ -201,7 +201,7 @@ final class OutboundLane extends Lane {
         int slot = -1;
         if (envelope.has(JmsField.REPLY_TO)) {
             slot = transfer.requests.slotFor(envelope.get(JmsField.REPLY_TO));
-            message.setJMSReplyTo(transfer.listenTo(slot));
+            message.setJMSReplyTo(replyQueue(slot));
         }
         int mode =
                 envelope.is(JmsField.NON_PERSISTENT)
@@ -220,6 +220,17 @@ final class OutboundLane extends Lane {
         }
         if (slot >= 0) {
             requests.add(OpenRequests.recordOf(slot, message.getJMSMessageID(), envelope));
+        }
+    }
+
+    /** A refused reply queue concerns only requests, so it must not block other messages. */
+    private Destination replyQueue(int slot) throws JMSException {
+        try {
+            return transfer.listenTo(slot);
+        } catch (JMSSecurityException | InvalidDestinationException e) {
+            throw new MessageFormatException(
+                    "The bridge cannot receive the reply: "
+                            + VendorErrors.explain(bridge.broker(), e));
         }
     }
 

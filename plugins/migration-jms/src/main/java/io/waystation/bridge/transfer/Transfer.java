@@ -5,12 +5,15 @@ import io.waystation.bridge.home.HomeLink;
 import io.waystation.bridge.home.StateQueue;
 import io.waystation.bridge.home.StateRecord;
 import io.waystation.bridge.vendor.MessageConversion;
+import io.waystation.bridge.vendor.VendorErrors;
 import io.waystation.spi.text.Text;
 import io.waystation.wire.jms.JmsError;
 import io.waystation.wire.jms.JmsField;
 import io.waystation.wire.jms.JmsFields;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.util.Enumeration;
@@ -22,10 +25,13 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.ToLongFunction;
 
 import javax.jms.Connection;
 import javax.jms.Destination;
+import javax.jms.InvalidDestinationException;
 import javax.jms.JMSException;
+import javax.jms.JMSSecurityException;
 import javax.jms.MessageConsumer;
 import javax.jms.Queue;
 import javax.jms.QueueBrowser;
@@ -34,6 +40,8 @@ import javax.jms.Topic;
 
 /** The lanes of a bridge on one pair of connections, and what they share. Thread-safe. */
 public final class Transfer implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Transfer.class);
+
     /** JMS can measure a queue only by downloading its messages, so the count is limited. */
     private static final int BROWSED_MAX = 1_000;
 
@@ -46,6 +54,7 @@ public final class Transfer implements AutoCloseable {
     final StateQueue state;
     final ReturnAddresses returnAddresses;
     final Receipts receipts;
+    final LeftMessages left;
     final OpenRequests requests;
     final MessageConversion conversion;
     final History history;
@@ -72,6 +81,7 @@ public final class Transfer implements AutoCloseable {
         state = side.state;
         returnAddresses = side.returnAddresses;
         receipts = new Receipts(state);
+        left = new LeftMessages(state, bridge);
         requests = new OpenRequests(state::delete);
     }
 
@@ -103,7 +113,7 @@ public final class Transfer implements AutoCloseable {
                                     session(),
                                     side.sourceConsumer()));
             if (bridge.retries() > 0) {
-                run(retrying());
+                retry();
             }
         }
     }
@@ -114,26 +124,38 @@ public final class Transfer implements AutoCloseable {
         MessageConsumer consumer =
                 bridge.movesTopic()
                         ? session.createDurableSubscriber((Topic) source, bridge.clientId())
-                        : session.createConsumer(source);
+                        : session.createConsumer(source, left.excludeFrom(null));
         return new InboundLane(this, Lane.Source.DESTINATION, session, consumer, 0);
     }
 
-    private Lane retrying() throws JMSException {
+    private void retry() throws JMSException {
         Session session = session();
-        String selector = Marks.dueForRetry(bridge);
+        String due = Marks.dueForRetry(bridge);
+        side.deleteNotices(due + " AND " + Marks.LEFT + " = TRUE");
         if (!bridge.movesInbound()) {
-            return new OutboundLane(
-                    this,
-                    Lane.Source.ASIDE,
-                    session,
-                    new JmsFields()
-                            .with(JmsField.DESTINATION, side.aside)
-                            .with(JmsField.SELECTOR, selector));
+            run(
+                    new OutboundLane(
+                            this,
+                            Lane.Source.ASIDE,
+                            session,
+                            new JmsFields()
+                                    .with(JmsField.DESTINATION, side.aside)
+                                    .with(JmsField.SELECTOR, due)));
+            return;
         }
-        MessageConsumer consumer =
-                session.createConsumer(session.createQueue(bridge.asideQueue()), selector);
-        side.deleteRetriedNotices();
-        return new InboundLane(this, Lane.Source.ASIDE, session, consumer, 0);
+        try {
+            MessageConsumer consumer =
+                    session.createConsumer(
+                            session.createQueue(bridge.asideQueue()), left.excludeFrom(due));
+            side.deleteNotices(due);
+            run(new InboundLane(this, Lane.Source.ASIDE, session, consumer, 0));
+        } catch (JMSSecurityException | InvalidDestinationException e) {
+            // The notices of its messages stay, and with them the alarm.
+            LOG.warn(
+                    "Cannot retry the messages in {}: {}",
+                    bridge.asideQueue(),
+                    VendorErrors.explain(bridge.broker(), e));
+        }
     }
 
     /** Returns the remote queue of a slot, which this and all later transfers then consume. */
@@ -151,7 +173,7 @@ public final class Transfer implements AutoCloseable {
         boolean isInUse = false;
         try {
             Queue queue = session.createQueue(bridge.ownQueue("replies." + slot));
-            MessageConsumer consumer = session.createConsumer(queue);
+            MessageConsumer consumer = session.createConsumer(queue, left.excludeFrom(null));
             isInUse = slots.putIfAbsent(slot, queue) == null;
             if (isInUse) {
                 run(new InboundLane(this, Lane.Source.REPLIES, session, consumer, slot));
@@ -187,14 +209,12 @@ public final class Transfer implements AutoCloseable {
      * unknown. One thread calls it.
      */
     public long remoteBacklog() {
-        long held =
-                lanes.keySet().stream()
-                        .mapToLong(
-                                each ->
-                                        each instanceof InboundLane lane && !lane.movesReplies()
-                                                ? lane.held()
-                                                : 0)
-                        .sum();
+        // Browsing would download as much again from a source that is already at its limit.
+        long fullBatches = sumOfInbound(InboundLane::fullBatch);
+        if (fullBatches > 0) {
+            return fullBatches;
+        }
+        long held = sumOfInbound(InboundLane::held);
         if (bridge.movesTopic()) {
             // A subscription cannot be browsed, but it is empty if its consumer gets nothing.
             boolean isIdle = !bridge.paused() && movedAtMeasurement == moved.get();
@@ -218,6 +238,16 @@ public final class Transfer implements AutoCloseable {
         }
     }
 
+    private long sumOfInbound(ToLongFunction<InboundLane> figure) {
+        return lanes.keySet().stream()
+                .mapToLong(
+                        each ->
+                                each instanceof InboundLane lane && !lane.movesReplies()
+                                        ? figure.applyAsLong(lane)
+                                        : 0)
+                .sum();
+    }
+
     /** Returns why a lane does not move; empty if all do. */
     public Text obstacle() {
         return lanes.keySet().stream()
@@ -227,7 +257,7 @@ public final class Transfer implements AutoCloseable {
                 .orElse(Text.EMPTY);
     }
 
-    /** Waits for the transfer to fail, and returns the cause if it has. */
+    /** Waits for the transfer to end, and returns the cause if it has failed. */
     public Optional<Throwable> awaitFailure(Duration timeout) throws InterruptedException {
         boolean unused = ended.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
         return Optional.ofNullable(failure.get());
@@ -240,7 +270,16 @@ public final class Transfer implements AutoCloseable {
         }
     }
 
-    private Session session() throws JMSException {
+    /** Ends the transfer without a failure, so that the next one opens new consumers. */
+    void restart() {
+        ended.countDown();
+    }
+
+    public boolean hasEnded() {
+        return ended.getCount() == 0;
+    }
+
+    Session session() throws JMSException {
         return remote.createSession(true, Session.SESSION_TRANSACTED);
     }
 
@@ -248,7 +287,7 @@ public final class Transfer implements AutoCloseable {
         Runnable loop =
                 () -> {
                     try {
-                        while (ended.getCount() > 0) {
+                        while (!hasEnded()) {
                             lane.moveBatch();
                             lane.report(Text.EMPTY);
                         }
@@ -266,7 +305,9 @@ public final class Transfer implements AutoCloseable {
     }
 
     private void fail(Throwable cause) {
-        failure.compareAndSet(null, cause);
+        if (!hasEnded()) {
+            failure.compareAndSet(null, cause);
+        }
         ended.countDown();
     }
 

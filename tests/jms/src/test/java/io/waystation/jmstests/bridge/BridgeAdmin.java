@@ -6,10 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import io.waystation.apiclient.ApiClient;
+import io.waystation.apiclient.ApiException;
+import io.waystation.jmstests.cluster.TestCluster;
 
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -17,6 +21,21 @@ import java.util.function.Supplier;
 /** An administrator who manages bridges through one node's HTTP API. */
 record BridgeAdmin(ApiClient api) implements AutoCloseable {
     static final Duration TIMEOUT = Duration.ofSeconds(Long.getLong("waystation.waitS", 120));
+
+    /**
+     * Waits for the account to arrive from the other site or a backup, which only a sign-in shows.
+     */
+    static BridgeAdmin signIn(TestCluster cluster, String node) {
+        return await(
+                () -> {
+                    try {
+                        return new BridgeAdmin(cluster.api(node));
+                    } catch (ApiException unknownAccount) {
+                        return null;
+                    }
+                },
+                Objects::nonNull);
+    }
 
     void install() {
         api.put("/optional-plugins/migration-jms", Map.of());
@@ -60,6 +79,26 @@ record BridgeAdmin(ApiClient api) implements AutoCloseable {
 
     void limit(String queue, int messages) {
         api.put("/jms/queues/" + queue, Map.of("messagesMax", messages));
+    }
+
+    String alarms() {
+        return api.get("/alarms").toString();
+    }
+
+    /** Waits until the alarms name exactly these bridges as missing. */
+    void awaitMissing(String... bridges) {
+        await(
+                () ->
+                        api.get("/alarms")
+                                .valueStream()
+                                .filter(
+                                        alarm ->
+                                                alarm.path("name")
+                                                        .asText()
+                                                        .equals("BRIDGE_MISSING"))
+                                .map(alarm -> alarm.path("of").asText())
+                                .toList(),
+                List.of(bridges)::equals);
     }
 
     long depth(String queue) {

@@ -1,8 +1,9 @@
 package io.waystation.jmstests.bridge;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.waystation.apiclient.ApiException;
 import io.waystation.drill.cluster.ClusterPlan;
 import io.waystation.drill.cluster.SiteLayout;
 import io.waystation.jms.WaystationConnectionFactory;
@@ -12,7 +13,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.util.Map;
-import java.util.Objects;
 
 /** Tests a bridge that is defined at both sites of a disaster-recovery link. */
 @Tag("full")
@@ -38,8 +38,10 @@ final class BridgeSitesTest {
                 theirs.sendNumbers("orders", 0, 100);
                 primary.create("orders", "activemq", "INBOUND", Map.of());
                 primary.await("orders", "state", "BLOCKED");
+                primary.create("forgotten", "activemq", "INBOUND", Map.of());
 
-                try (BridgeAdmin mirror = signIn(sites, "b1")) {
+                try (BridgeAdmin mirror = BridgeAdmin.signIn(sites, "b1")) {
+                    assertBridgesDiffer("forgotten, orders", mirror);
                     mirror.install();
                     mirror.register(broker);
                     assertEquals(
@@ -47,26 +49,30 @@ final class BridgeSitesTest {
                             mirror.create("orders", "activemq", "INBOUND", Map.of())
                                     .path("state")
                                     .asText());
+                    assertBridgesDiffer("forgotten", primary);
                     sites.commandOn("a1", "dr", "switchover", "--to=b", "--yes");
                     primary.await("orders", "state", "STANDBY");
                     mirror.await("orders", "state", "BLOCKED");
                     mirror.limit("orders", 0);
                     ours.expectNumbers("orders", 0, 100);
+
+                    mirror.awaitMissing("forgotten");
+                    theirs.send("forgotten", "waited");
+                    mirror.create("forgotten", "activemq", "INBOUND", Map.of());
+                    assertEquals("waited", ours.text("forgotten"));
+                    mirror.awaitMissing();
+                    assertFalse(
+                            mirror.api()
+                                    .get("/cluster/check")
+                                    .toString()
+                                    .contains("SITE_BRIDGES_DIFFER"));
                 }
             }
         }
     }
 
-    /** Only a sign-in shows that the account has crossed the link. */
-    private static BridgeAdmin signIn(TestCluster sites, String node) {
-        return BridgeAdmin.await(
-                () -> {
-                    try {
-                        return new BridgeAdmin(sites.api(node));
-                    } catch (ApiException unknownAccount) {
-                        return null;
-                    }
-                },
-                Objects::nonNull);
+    private static void assertBridgesDiffer(String names, BridgeAdmin site) {
+        String check = site.api().get("/cluster/check").toString();
+        assertTrue(check.contains("after a failover: " + names + ". "), check);
     }
 }

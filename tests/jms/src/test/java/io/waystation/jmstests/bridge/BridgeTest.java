@@ -12,6 +12,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.waystation.apiclient.ApiException;
 import io.waystation.drill.cluster.ClusterPlan;
 
+import org.apache.activemq.artemis.core.security.CheckType;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -21,9 +22,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.lang.annotation.RetentionPolicy;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -315,8 +318,8 @@ final class BridgeTest extends BridgeFixture {
         String name = vendor.id() + "-denied";
         try (Application ours = connect()) {
             ours.sendNumbers(name, 0, 3);
-            admin.create(
-                    name, vendor.id(), "OUTBOUND", Map.of("remoteDestination", Vendor.READ_ONLY));
+            brokers.get(vendor).deny("READ.ONLY", CheckType.SEND);
+            admin.create(name, vendor.id(), "OUTBOUND", Map.of("remoteDestination", "READ.ONLY"));
             assertEquals(
                     3,
                     admin.await(name, "problem", ".*denied access.*permissions there")
@@ -341,6 +344,103 @@ final class BridgeTest extends BridgeFixture {
             admin.limit(name, 0);
             admin.control(name, "resume");
             ours.expectNumbers(name, 0, 50);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void passesOverMessagesIfTheAsideQueueIsDenied(Vendor vendor) throws Exception {
+        String name = vendor.id() + "-locked";
+        VendorProcess broker = brokers.get(vendor);
+        broker.deny("waystation." + name + ".aside", CheckType.SEND);
+        try (Application theirs = broker.connect();
+                Application ours = connect()) {
+            for (int i = 0; i < 3; i++) {
+                theirs.sendNumbers(name, 5 * i, 5 * i + 5);
+                theirs.send(name, theirs.session.createObjectMessage(new File("f" + i)));
+            }
+            admin.create(name, vendor.id(), "INBOUND", Map.of());
+            ours.expectNumbers(name, 0, 15);
+            admin.await(name, "setAside", 3);
+            assertContains("WaystationAsideInPlace", aside(name));
+            MessageProducer anonymous =
+                    theirs.session.createProducer(theirs.session.createQueue(name));
+            anonymous.setDisableMessageID(true);
+            anonymous.send(theirs.session.createTextMessage("behind"));
+            assertEquals("behind", ours.text(name));
+            admin.await(name, "depth", 3);
+
+            broker.deny("waystation." + name + ".aside", CheckType.CONSUME);
+            admin.api()
+                    .put(
+                            "/bridge-brokers/" + vendor.id(),
+                            Map.of("allowedClasses", "java.io.File"));
+            assertEquals("RUNNING", admin.control(name, "retry").path("state").asText());
+            for (int i = 0; i < 3; i++) {
+                assertEquals(new File("f" + i), ((ObjectMessage) ours.receive(name)).getObject());
+            }
+            admin.await(name, "setAside", 0);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aTopicWaitsUntilItsAsideQueueIsGranted(Vendor vendor) throws Exception {
+        String name = vendor.id() + "-held";
+        String aside = "waystation." + name + ".aside";
+        VendorProcess broker = brokers.get(vendor);
+        broker.deny(aside, CheckType.SEND);
+        admin.create(name, vendor.id(), "INBOUND", Map.of("kind", "TOPIC"));
+        try (Application theirs = broker.connect();
+                Application ours = connect()) {
+            MessageConsumer subscriber =
+                    ours.session.createConsumer(ours.session.createTopic(name));
+            MessageProducer publisher =
+                    theirs.session.createProducer(theirs.session.createTopic(name));
+            publisher.send(theirs.session.createTextMessage("before"));
+            publisher.send(theirs.session.createObjectMessage(RetentionPolicy.CLASS));
+            publisher.send(theirs.session.createTextMessage("behind"));
+            assertEquals("before", ((TextMessage) Application.receive(subscriber)).getText());
+            admin.await(name, "problem", ".*not allowed.*consume the queue " + aside + " there");
+            broker.grant(aside, CheckType.SEND);
+            assertEquals("behind", ((TextMessage) Application.receive(subscriber)).getText());
+            assertEquals(
+                    RetentionPolicy.CLASS, ((ObjectMessage) theirs.receive(aside)).getObject());
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aDeniedReplyQueueSetsOnlyRequestsAside(Vendor vendor) throws Exception {
+        String name = admin.bridge(vendor, "OUTBOUND", "deaf");
+        brokers.get(vendor).deny("waystation." + name + ".replies.0", CheckType.CONSUME);
+        try (Application theirs = brokers.get(vendor).connect();
+                Application ours = connect()) {
+            Message request = ours.session.createTextMessage("request");
+            request.setJMSReplyTo(ours.session.createTemporaryQueue());
+            ours.send(name, request);
+            ours.send(name, "behind");
+            assertEquals("behind", theirs.text(name));
+            assertContains("cannot receive the reply", aside(name));
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void connectsWithAnUploadedTrustStore(Vendor vendor) throws Exception {
+        VendorProcess broker = brokers.get(vendor);
+        String path = "/bridge-brokers/" + vendor.id();
+        admin.api().upload(path + "/files/" + Vendor.KEY_STORE, broker.keyStore());
+        admin.api().put(path, vendor.tlsSettings(broker.tlsAddress));
+        try (Application theirs = broker.connect();
+                Application ours = connect()) {
+            String name = admin.bridge(vendor, "INBOUND", "tls");
+            theirs.send(name, "encrypted");
+            assertEquals("encrypted", ours.text(name));
+            assertFalse(
+                    admin.api().get("/bridge-brokers").toString().contains(Vendor.STORE_PASSWORD));
+        } finally {
+            admin.api().put(path, Map.of("url", broker.url, "properties", Map.of()));
         }
     }
 
@@ -457,8 +557,7 @@ final class BridgeTest extends BridgeFixture {
     }
 
     private void awaitAlarm(String text) {
-        BridgeAdmin.await(
-                () -> admin.api().get("/alarms").toString(), alarms -> alarms.contains(text));
+        BridgeAdmin.await(admin::alarms, alarms -> alarms.contains(text));
     }
 
     private static Path jarOf(Class<?> type, Path directory) throws IOException {
