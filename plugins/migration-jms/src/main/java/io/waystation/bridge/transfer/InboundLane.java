@@ -19,6 +19,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -44,6 +48,10 @@ final class InboundLane extends Lane {
 
     private static final long BUSY_LINGER_MS = 20;
     private static final long BUSY_BATCH_NS_MAX = TimeUnit.MILLISECONDS.toNanos(200);
+
+    /** So many messages are stored in the background while the rest of their batch arrives. */
+    private static final int AHEAD_MESSAGES = 200;
+
     private static final long FULL_PAUSE_MS = 200;
     private static final long DENIED_PAUSE_MS = 5_000;
 
@@ -66,6 +74,9 @@ final class InboundLane extends Lane {
     private final Set<OpenRequests.Request> answered = new HashSet<>();
     private @Nullable StateRecord receipt;
     private long bytes;
+
+    /** The latest background write. While it runs, it owns the receipt and the stored keys. */
+    private Future<?> storing = CompletableFuture.completedFuture(true);
 
     private volatile int held;
     private volatile int fullBatch;
@@ -95,7 +106,7 @@ final class InboundLane extends Lane {
 
     /** Returns the size of the latest batch if the source has filled it, or else 0. Thread-safe. */
     int fullBatch() {
-        return fullBatch;
+        return obstacle().isEmpty() ? fullBatch : 0;
     }
 
     @Override
@@ -132,6 +143,9 @@ final class InboundLane extends Lane {
             take(message);
             if (count == BATCH_MESSAGES_MAX || bytes >= BATCH_BYTES) {
                 return count;
+            }
+            if (items.size() >= AHEAD_MESSAGES && storing.isDone()) {
+                storeAhead();
             }
             boolean isBusy = count >= BUSY_MESSAGES;
             if (System.nanoTime() - startNs > (isBusy ? BUSY_BATCH_NS_MAX : BATCH_NS_MAX)) {
@@ -253,19 +267,49 @@ final class InboundLane extends Lane {
         }
     }
 
+    private void storeAhead() throws InterruptedException {
+        List<Item> next = nextToStore();
+        FutureTask<?> task =
+                new FutureTask<>(
+                        () -> {
+                            storeInParts(next);
+                            return true;
+                        });
+        storing = task;
+        Thread.ofVirtual().name("bridge-store").start(task);
+    }
+
+    private void storeAll() throws InterruptedException {
+        storeInParts(nextToStore());
+    }
+
+    /** Removes and returns the collected items, once all earlier ones are stored. */
+    private List<Item> nextToStore() throws InterruptedException {
+        try {
+            storing.get();
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof RuntimeException cause
+                    ? cause
+                    : new IllegalStateException(e.getCause());
+        }
+        List<Item> next = new ArrayList<>(items);
+        items.clear();
+        return next;
+    }
+
     /**
-     * Stores the batch, in smaller parts if Waystation refuses it. It waits for room instead of
+     * Stores items, in smaller parts if Waystation refuses them. It waits for room instead of
      * rolling back, because the source would count the deliveries and dead-letter the messages.
      */
-    private void storeAll() throws InterruptedException {
-        int size = items.size();
-        for (int from = 0; from < items.size(); ) {
-            held = items.size() - from;
-            int to = Math.min(items.size(), from + size);
+    private void storeInParts(List<Item> all) throws InterruptedException {
+        int size = all.size();
+        for (int from = 0; from < all.size(); ) {
+            held = all.size() - from;
+            int to = Math.min(all.size(), from + size);
             // A large message ends its batch, and needs a request of its own.
             List<Item> part =
-                    items.subList(
-                            from, to - from > 1 && items.get(to - 1).encoded == null ? to - 1 : to);
+                    all.subList(
+                            from, to - from > 1 && all.get(to - 1).encoded == null ? to - 1 : to);
             try {
                 store(part);
                 from += part.size();
@@ -275,14 +319,13 @@ final class InboundLane extends Lane {
                 if (!isRefusal(e)) {
                     throw e;
                 }
-                fullBatch = 0;
                 size = Math.max(1, part.size() / 2);
                 if (part.size() == 1) {
-                    items.set(from, afterRefusal(part.getFirst(), e));
+                    all.set(from, afterRefusal(part.getFirst(), e));
                 }
             }
         }
-        items.clear();
+
         held = 0;
     }
 
