@@ -59,8 +59,8 @@ public final class LiteralYaml {
             throw new IllegalArgumentException(
                     "invalid YAML"
                             + position(e)
-                            + "; check for tabs, wrong indentation, repeated keys and missing"
-                            + " quotes",
+                            + "; check for tabs, no-break spaces, wrong indentation, repeated keys"
+                            + " and missing quotes",
                     e);
         }
     }

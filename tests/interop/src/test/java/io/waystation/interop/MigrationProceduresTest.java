@@ -79,7 +79,9 @@ final class MigrationProceduresTest {
                                         "-Dtls.server.keyPath=" + files.resolve("key.pem"),
                                         "-Dtls.server.certPath=" + files.resolve("cert.pem")));
         source.start();
-        nodes = ThreeNodes.beginningWithOne(Map.of("protocol.ports", "grpc@" + grpcPort));
+        nodes =
+                ThreeNodes.beginningWithOne(
+                        Map.of("protocol.ports", "grpc@" + grpcPort, "broker.minInSync", "1"));
         nodes.start();
         nodes.setUpAdministrator();
         try (ApiClient admin = nodes.administrator()) {
@@ -111,9 +113,11 @@ final class MigrationProceduresTest {
                 "--from=" + source.nameServer(),
                 "--source-tls");
         start(1, "waystation migrate rename g1");
-        assertEquals(0, nodes.execute("n1", "topic", "create", "unused").code());
-        migrate(0, "Renamed", "rename", "g1", "new-1");
-        assertTrue(nodes.run("n1", "topic", "list").toString().contains("unused"));
+        try (ApiClient admin = nodes.administrator()) {
+            admin.post("/topics", Map.of("name", "unused"));
+            migrate(0, "Renamed", "rename", "g1", "new-1");
+            assertTrue(admin.get("/topics").toString().contains("unused"));
+        }
         start(0, "imported");
         movePopGroup();
         moveGrpcGroup();
@@ -139,7 +143,12 @@ final class MigrationProceduresTest {
             await(() -> migrate(0, "go to Waystation", "switch", "jobs", "--dry-run"));
             migrate(0, "go to Waystation", "switch", "jobs");
             await(() -> assertEquals("new-1", producer.queues("jobs").getFirst().broker()));
-            assertEquals(0, nodes.execute("n1", "send", "jobs", "pulled").code());
+            assertEquals(
+                    "new-1",
+                    joined.producer("planner")
+                            .send(Outgoing.of("jobs", "pulled"))
+                            .queue()
+                            .broker());
             awaitReceived("backlog", "pulled");
         }
     }

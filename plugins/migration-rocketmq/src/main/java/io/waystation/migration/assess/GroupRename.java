@@ -3,6 +3,7 @@ package io.waystation.migration.assess;
 import io.waystation.client.GroupTopics;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.cluster.Polling;
 import io.waystation.management.connect.Cluster;
 import io.waystation.management.state.LocalSettings;
 import io.waystation.management.topology.GroupLifecycle;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
@@ -27,6 +29,7 @@ import java.util.stream.Collectors;
  */
 public record GroupRename(
         Cluster cluster, GroupLifecycle groups, NodeLifecycle nodes, BundleContext container) {
+    private static final long UNREGISTER_NS = TimeUnit.SECONDS.toNanos(15);
 
     /**
      * Renames a group. Returns whether this node must restart first, as it must if no controller
@@ -64,6 +67,12 @@ public record GroupRename(
         // Forcing the deletion instead could discard a message that has just arrived.
         groups.spreadTopics(name);
         groups.delete(group, false);
+        // An assessment follows at once, and reads the brokers from a name server.
+        boolean unusedListed =
+                Polling.until(
+                        () -> cluster.admin().cluster().brokers().containsKey(group),
+                        isListed -> !isListed,
+                        UNREGISTER_NS);
         return false;
     }
 
