@@ -112,10 +112,11 @@ final class MigrationProceduresTest {
                 "start",
                 "--from=" + source.nameServer(),
                 "--source-tls");
+        migrate(1, "is not a name server", "start", "--from=" + source.brokerAddress());
         start(1, "waystation migrate rename g1");
         try (ApiClient admin = nodes.administrator()) {
             admin.post("/topics", Map.of("name", "unused"));
-            migrate(0, "Renamed", "rename", "g1", "new-1");
+            migrate(0, "listens on a new port", "rename", "g1", "new-1");
             assertTrue(admin.get("/topics").toString().contains("unused"));
         }
         start(0, "imported");
@@ -141,7 +142,7 @@ final class MigrationProceduresTest {
             producer.send(Outgoing.of("jobs", "backlog"));
             joined.pushConsumer(WORKERS, this::receive);
             await(() -> migrate(0, "go to Waystation", "switch", "jobs", "--dry-run"));
-            migrate(0, "go to Waystation", "switch", "jobs");
+            migrate(0, "The routes have changed", "switch", "jobs");
             await(() -> assertEquals("new-1", producer.queues("jobs").getFirst().broker()));
             assertEquals(
                     "new-1",

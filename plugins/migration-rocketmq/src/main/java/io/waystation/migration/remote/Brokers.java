@@ -59,10 +59,18 @@ public final class Brokers {
 
     /** Reads the masters from a name server. Each expected or listed broker must have one. */
     public static Brokers find(Side side, Link link, Collection<String> expected) {
-        Map<String, BrokerData> listed =
-                Link.await(link.askNameServer(() -> request(RequestCode.GET_BROKER_CLUSTER_INFO)))
-                        .decode(ClusterInfo::decode)
-                        .brokers();
+        Reply reply =
+                Link.await(link.askNameServer(() -> request(RequestCode.GET_BROKER_CLUSTER_INFO)));
+        if (reply.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
+            throw Reason.INVALID
+                    .because(
+                            "MIGRATION_NOT_A_NAME_SERVER",
+                            "{0} is not a name server; it may be a broker or proxy. Specify the"
+                                + " applications' namesrvAddr, whose port is usually 9876",
+                            reply.address())
+                    .at("from");
+        }
+        Map<String, BrokerData> listed = reply.decode(ClusterInfo::decode).brokers();
         Map<String, String> masters = new TreeMap<>();
         for (String name : Stream.concat(expected.stream(), listed.keySet().stream()).toList()) {
             masters.put(

@@ -62,7 +62,7 @@ public final class MigrateCommand extends CommandGroup {
             description = {
                 "Renames an empty broker group whose name RocketMQ also uses.",
                 "Its options are not kept. A standalone node also loses its topics and consumer"
-                    + " groups."
+                        + " groups."
             })
     @Request(route = "POST /migration/rename")
     static final class Rename extends RequestCommand {
@@ -85,7 +85,15 @@ public final class MigrateCommand extends CommandGroup {
                                     ? response
                                     : response.path("restartRequired").asBoolean()
                                             ? "Restart this node to apply the name " + name + "."
-                                            : "Renamed " + group + " to " + name + ".");
+                                            : "Renamed "
+                                                    + group
+                                                    + " to "
+                                                    + name
+                                                    + ". It listens on a new port, which clients"
+                                                    + " must reach; see 'waystation broker-group"
+                                                    + " show "
+                                                    + name
+                                                    + "'.");
             out().flush();
         }
     }
@@ -182,6 +190,14 @@ public final class MigrateCommand extends CommandGroup {
                             "The consumers are not ready yet. The move continues; see 'waystation"
                                     + " migrate status'");
                 }
+            }
+            if (!isJson()) {
+                out().println(
+                                "The routes have changed; producers follow at their next route"
+                                    + " refresh. 'waystation migrate status' shows the draining,"
+                                    + " and 'waystation operation wait migration' waits for its"
+                                    + " end.");
+                out().flush();
             }
         }
 
