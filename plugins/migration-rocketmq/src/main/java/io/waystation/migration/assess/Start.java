@@ -185,8 +185,8 @@ public final class Start {
                     Text.of(
                             "MIGRATION_FEWER_QUEUES",
                             "RocketMQ has more masters than this cluster, so a topic can have fewer"
-                                + " queues here. If a group has more consumers than that, add"
-                                + " queues before the switch"));
+                                    + " queues here. If a group has more consumers than that, add"
+                                    + " queues before the switch"));
         }
     }
 

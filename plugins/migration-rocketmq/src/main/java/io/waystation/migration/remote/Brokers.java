@@ -66,7 +66,7 @@ public final class Brokers {
                     .because(
                             "MIGRATION_NOT_A_NAME_SERVER",
                             "{0} is not a name server; it may be a broker or proxy. Specify the"
-                                + " applications' namesrvAddr, whose port is usually 9876",
+                                    + " applications' namesrvAddr, whose port is usually 9876",
                             reply.address())
                     .at("from");
         }
