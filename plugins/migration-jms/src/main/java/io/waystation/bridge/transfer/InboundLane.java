@@ -19,10 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -48,10 +44,6 @@ final class InboundLane extends Lane {
 
     private static final long BUSY_LINGER_MS = 20;
     private static final long BUSY_BATCH_NS_MAX = TimeUnit.MILLISECONDS.toNanos(200);
-
-    /** So many messages are stored in the background while the rest of their batch arrives. */
-    private static final int AHEAD_MESSAGES = 200;
-
     private static final long FULL_PAUSE_MS = 200;
     private static final long DENIED_PAUSE_MS = 5_000;
 
@@ -74,9 +66,6 @@ final class InboundLane extends Lane {
     private final Set<OpenRequests.Request> answered = new HashSet<>();
     private @Nullable StateRecord receipt;
     private long bytes;
-
-    /** The latest background write. While it runs, it owns the receipt and the stored keys. */
-    private Future<?> storing = CompletableFuture.completedFuture(true);
 
     private volatile int held;
     private volatile int fullBatch;
@@ -106,7 +95,7 @@ final class InboundLane extends Lane {
 
     /** Returns the size of the latest batch if the source has filled it, or else 0. Thread-safe. */
     int fullBatch() {
-        return obstacle().isEmpty() ? fullBatch : 0;
+        return fullBatch;
     }
 
     @Override
@@ -143,9 +132,6 @@ final class InboundLane extends Lane {
             take(message);
             if (count == BATCH_MESSAGES_MAX || bytes >= BATCH_BYTES) {
                 return count;
-            }
-            if (items.size() >= AHEAD_MESSAGES && storing.isDone()) {
-                storeAhead();
             }
             boolean isBusy = count >= BUSY_MESSAGES;
             if (System.nanoTime() - startNs > (isBusy ? BUSY_BATCH_NS_MAX : BATCH_NS_MAX)) {
@@ -267,49 +253,19 @@ final class InboundLane extends Lane {
         }
     }
 
-    private void storeAhead() throws InterruptedException {
-        List<Item> next = nextToStore();
-        FutureTask<?> task =
-                new FutureTask<>(
-                        () -> {
-                            storeInParts(next);
-                            return true;
-                        });
-        storing = task;
-        Thread.ofVirtual().name("bridge-store").start(task);
-    }
-
-    private void storeAll() throws InterruptedException {
-        storeInParts(nextToStore());
-    }
-
-    /** Removes and returns the collected items, once all earlier ones are stored. */
-    private List<Item> nextToStore() throws InterruptedException {
-        try {
-            storing.get();
-        } catch (ExecutionException e) {
-            throw e.getCause() instanceof RuntimeException cause
-                    ? cause
-                    : new IllegalStateException(e.getCause());
-        }
-        List<Item> next = new ArrayList<>(items);
-        items.clear();
-        return next;
-    }
-
     /**
-     * Stores items, in smaller parts if Waystation refuses them. It waits for room instead of
+     * Stores the batch, in smaller parts if Waystation refuses it. It waits for room instead of
      * rolling back, because the source would count the deliveries and dead-letter the messages.
      */
-    private void storeInParts(List<Item> all) throws InterruptedException {
-        int size = all.size();
-        for (int from = 0; from < all.size(); ) {
-            held = all.size() - from;
-            int to = Math.min(all.size(), from + size);
+    private void storeAll() throws InterruptedException {
+        int size = items.size();
+        for (int from = 0; from < items.size(); ) {
+            held = items.size() - from;
+            int to = Math.min(items.size(), from + size);
             // A large message ends its batch, and needs a request of its own.
             List<Item> part =
-                    all.subList(
-                            from, to - from > 1 && all.get(to - 1).encoded == null ? to - 1 : to);
+                    items.subList(
+                            from, to - from > 1 && items.get(to - 1).encoded == null ? to - 1 : to);
             try {
                 store(part);
                 from += part.size();
@@ -319,13 +275,14 @@ final class InboundLane extends Lane {
                 if (!isRefusal(e)) {
                     throw e;
                 }
+                fullBatch = 0;
                 size = Math.max(1, part.size() / 2);
                 if (part.size() == 1) {
-                    all.set(from, afterRefusal(part.getFirst(), e));
+                    items.set(from, afterRefusal(part.getFirst(), e));
                 }
             }
         }
-
+        items.clear();
         held = 0;
     }
 
