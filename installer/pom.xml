@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.waystation</groupId>
     <artifactId>waystation</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>1.0.0</version>
     <relativePath>../pom.xml</relativePath>
   </parent>
   <artifactId>waystation-installer</artifactId>
@@ -304,6 +304,33 @@
 
   <build>
     <plugins>
+      <plugin>
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- The assembly only adds files, and a node would load the jars of two versions. -->
+            <id>stale-jars</id>
+            <phase>process-resources</phase>
+            <goals>
+              <goal>clean</goal>
+            </goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${project.build.directory}/waystation</directory>
+                  <includes>
+                    <include>bundles/**</include>
+                    <include>clients/**</include>
+                    <include>lib/**</include>
+                    <include>*plugins/waystation-*.jar</include>
+                  </includes>
+                </fileset>
+              </filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <artifactId>maven-resources-plugin</artifactId>
         <executions>

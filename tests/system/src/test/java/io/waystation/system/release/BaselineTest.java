@@ -8,6 +8,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -81,9 +82,10 @@ final class BaselineTest {
         assertEquals(Set.of(), missing);
     }
 
-    @Test
-    void spiVersionsStayInTheRangeThatReleasedPluginsImport() throws IOException {
-        try (JarFile jar = new JarFile(Release.CURRENT.jar("spi").toFile())) {
+    @ParameterizedTest
+    @ValueSource(strings = {"spi", "wire", "client", "raft", "lmdb-binding"})
+    void exportedVersionsStayInTheRangeThatReleasedPluginsImport(String module) throws IOException {
+        try (JarFile jar = new JarFile(Release.CURRENT.jar(module).toFile())) {
             String exports = jar.getManifest().getMainAttributes().getValue("Export-Package");
             assertEquals(
                     List.of("0"),

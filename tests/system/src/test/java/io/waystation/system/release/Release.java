@@ -147,7 +147,8 @@ record Release(Path tree) {
 
     /** Returns the jar of a module, or the archive of a resource adapter. */
     Path jar(String module) throws IOException {
-        return Stream.concat(jars("lib").stream(), jars("clients").stream())
+        return Stream.of(jars("lib"), jars("clients"), jars("bundles/30-waystation"))
+                .flatMap(List::stream)
                 .filter(jar -> jar.toFile().getName().startsWith("waystation-" + module + "-"))
                 .findFirst()
                 .orElseThrow();
