@@ -1,6 +1,5 @@
 package io.waystation.benchmark;
 
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -42,7 +42,7 @@ final class StoreReport {
                     String.format(
                                     Locale.ROOT,
                                     "| %s | %d | %.0f | %,.0f | %,.0f | %,.0f | %,.0f | %,.0f |"
-                                        + " %,.0f | %.1f %% | %.2f |%n",
+                                            + " %,.0f | %.1f %% | %.2f |%n",
                                     figure.store(),
                                     figure.batch(),
                                     figure.seconds(),

@@ -37,7 +37,7 @@ final class SideOptions {
             paramLabel = "EVENT",
             description =
                     "Profile the servers and the client in this side's turns: cpu, wall, alloc or"
-                        + " lock, and any options of async-profiler, as in wall,threads.")
+                            + " lock, and any options of async-profiler, as in wall,threads.")
     @Nullable String profile;
 
     /** Parses and checks a side. A later option overrides an earlier one. */

@@ -14,7 +14,7 @@ import java.util.concurrent.Callable;
         showDefaultValues = true,
         description =
                 "Runs RocketMQ's gRPC client through kills of a master. Prints a Markdown table."
-                    + " Nothing else should run on the machine.")
+                        + " Nothing else should run on the machine.")
 final class GrpcBenchmark implements Callable<Integer> {
     @Option(names = "--kills", defaultValue = "5", description = "Number of kills of the master.")
     private int kills;

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 final class RocketMqServers implements Servers {
     private static final String NEW_CERTIFICATE =
             "openssl req -x509 -newkey rsa:2048 -nodes -keyout key.pem -out cert.pem -subj"
-                + " /CN=rocketmq -addext subjectAltName=IP:127.0.0.1";
+                    + " /CN=rocketmq -addext subjectAltName=IP:127.0.0.1";
 
     private final Path files = ServerKind.ROCKETMQ.newDirectory();
     private final Layout layout;

@@ -64,7 +64,7 @@ final class PackageIdentityTest {
         String output =
                 Shell.HOST.run(
                         "GNUPGHOME=$1 JAVA_HOME=$2 installer/package.sh --no-build --sign absent"
-                            + " tar || echo exit $?",
+                                + " tar || echo exit $?",
                         keys,
                         System.getProperty("java.home"));
         assertTrue(output.matches("(?s).*cannot sign with the key 'absent'.*exit 2"), output);
