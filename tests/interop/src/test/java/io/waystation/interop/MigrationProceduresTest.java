@@ -150,7 +150,8 @@ final class MigrationProceduresTest {
                             .send(Outgoing.of("jobs", "pulled"))
                             .queue()
                             .broker());
-            awaitReceived("backlog", "pulled");
+            assertEquals(0, nodes.execute("n1", "send", "jobs", "typed").code());
+            awaitReceived("backlog", "pulled", "typed");
         }
     }
 
