@@ -15,11 +15,13 @@ import java.util.Set;
  *
  * @param bind the local address to bind
  * @param host the host name by which browsers reach the console
+ * @param externalHost the same outside the nodes' network; may be empty
  * @param isOpen whether the console is reachable from other machines
  * @param isSecure whether the console uses HTTPS. On a loopback address, HTTPS must be enabled
  *     explicitly.
  */
-record ConsoleAddress(InetAddress bind, String host, boolean isOpen, boolean isSecure) {
+record ConsoleAddress(
+        InetAddress bind, String host, String externalHost, boolean isOpen, boolean isSecure) {
 
     /**
      * Derives the address from the node's settings.
@@ -43,6 +45,7 @@ record ConsoleAddress(InetAddress bind, String host, boolean isOpen, boolean isS
         return new ConsoleAddress(
                 bind,
                 isOpen && isLoopback(host) ? localHostName() : host,
+                settings.external_address(),
                 isOpen,
                 isTlsRequested || (isOpen && !settings.console_insecure()));
     }
@@ -69,11 +72,12 @@ record ConsoleAddress(InetAddress bind, String host, boolean isOpen, boolean isS
 
     /** Returns the host names and addresses that the console's certificate must cover. */
     Set<String> hosts() {
-        Set<String> hosts = new LinkedHashSet<>(List.of("localhost", "127.0.0.1", host));
+        Set<String> hosts =
+                new LinkedHashSet<>(List.of("localhost", "127.0.0.1", host, externalHost));
         if (!bind.isAnyLocalAddress()) {
             hosts.add(bind.getHostAddress());
         }
-        hosts.removeIf(name -> name.contains("%"));
+        hosts.removeIf(name -> name.isEmpty() || name.contains("%"));
         return hosts;
     }
 

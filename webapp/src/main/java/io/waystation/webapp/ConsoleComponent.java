@@ -35,6 +35,8 @@ public final class ConsoleComponent {
 
         String advertised_address();
 
+        String external_address();
+
         String node_id();
 
         /** Returns the absolute path of the node's data directory. */

@@ -67,6 +67,8 @@ public final class GatewayComponent {
 
         String advertised_address();
 
+        String external_address();
+
         int nameserver_port();
 
         String[] protocol_ports();
@@ -107,7 +109,11 @@ public final class GatewayComponent {
                         List.of(settings.protocol_ports()),
                         bind.isLoopbackAddress() && isPortMoved);
         List<String> hosts =
-                Stream.of(settings.advertised_address(), "localhost", "127.0.0.1")
+                Stream.of(
+                                settings.advertised_address(),
+                                settings.external_address(),
+                                "localhost",
+                                "127.0.0.1")
                         .filter(host -> !host.isEmpty())
                         .distinct()
                         .toList();

@@ -8,6 +8,7 @@ import io.waystation.spi.route.ClientZones;
 
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -20,8 +21,13 @@ import java.util.TreeMap;
  * @param term the highest term seen. It is kept after the last replica has been withdrawn, so that
  *     a late registration from an old master is rejected
  * @param replicas the registered replicas by node
+ * @param external their addresses for external clients, which may be empty
  */
-record GroupRoute(GroupName group, Term term, NavigableMap<NodeId, BrokerRoute> replicas) {
+record GroupRoute(
+        GroupName group,
+        Term term,
+        NavigableMap<NodeId, BrokerRoute> replicas,
+        Map<NodeId, String> external) {
     static final long MASTER_ID = 0;
 
     GroupRoute {
@@ -29,19 +35,26 @@ record GroupRoute(GroupName group, Term term, NavigableMap<NodeId, BrokerRoute> 
     }
 
     static GroupRoute unknown(GroupName group) {
-        return new GroupRoute(group, Term.NONE, nodes(Map.of()));
+        return new GroupRoute(group, Term.NONE, nodes(Map.of()), Map.of());
     }
 
-    GroupRoute with(BrokerRoute route) {
+    GroupRoute with(BrokerRoute route, String externalAddress) {
         NavigableMap<NodeId, BrokerRoute> next = nodes(replicas);
         next.put(route.node(), route);
-        return new GroupRoute(group, route.term(), next);
+        Map<NodeId, String> addresses = new HashMap<>(external);
+        addresses.put(route.node(), externalAddress);
+        return new GroupRoute(group, route.term(), next, Map.copyOf(addresses));
+    }
+
+    /** Returns a replica's address for external clients, or an empty string. */
+    String externalAddress(BrokerRoute route) {
+        return external.getOrDefault(route.node(), "");
     }
 
     GroupRoute without(NodeId node, Term newest) {
         NavigableMap<NodeId, BrokerRoute> next = nodes(replicas);
         next.remove(node);
-        return new GroupRoute(group, newest, next);
+        return new GroupRoute(group, newest, next, external);
     }
 
     /**
@@ -63,12 +76,13 @@ record GroupRoute(GroupName group, Term term, NavigableMap<NodeId, BrokerRoute> 
                                                 former.zone(),
                                                 MASTER_ID,
                                                 slave.address(),
-                                                term)))
+                                                term),
+                                        externalAddress(slave)))
                 .orElse(this);
     }
 
     GroupRoute withTerm(Term newest) {
-        return new GroupRoute(group, newest, replicas);
+        return new GroupRoute(group, newest, replicas, external);
     }
 
     /**
@@ -77,13 +91,16 @@ record GroupRoute(GroupName group, Term term, NavigableMap<NodeId, BrokerRoute> 
      * have the same id, the one with the higher term is used. The node name breaks ties, so that
      * the result is deterministic.
      */
-    NavigableMap<Long, String> addresses() {
+    NavigableMap<Long, String> addresses(Listener listener) {
         NavigableMap<Long, BrokerRoute> chosen = new TreeMap<>();
         for (BrokerRoute route : reachable()) {
             chosen.merge(idForClients(route.brokerId()), route, GroupRoute::newer);
         }
         NavigableMap<Long, String> addresses = new TreeMap<>();
-        chosen.forEach((id, route) -> addresses.put(id, route.address()));
+        chosen.forEach(
+                (id, route) ->
+                        addresses.put(
+                                id, listener.choose(route.address(), externalAddress(route))));
         return addresses;
     }
 

@@ -54,8 +54,8 @@ final class LocalRoutes {
      * Records the route of a broker replica on this node, as {@link RouteRegistry#publish}
      * specifies.
      */
-    synchronized void publish(BrokerRoute route) {
-        put(route, true);
+    synchronized void publish(BrokerRoute route, String externalAddress) {
+        put(new Replica(route, externalAddress, true));
     }
 
     synchronized void withdraw(GroupName group, NodeId from, Term term) {
@@ -64,7 +64,7 @@ final class LocalRoutes {
                 && from.equals(node)
                 && current.content() instanceof Replica replica
                 && current.term().compareTo(term) <= 0) {
-            put(atTerm(replica.route(), term), false);
+            put(new Replica(atTerm(replica.route(), term), "", false));
         }
     }
 
@@ -97,7 +97,7 @@ final class LocalRoutes {
             if (group.replica != null
                     && group.replica.content() instanceof Replica replica
                     && replica.isPresent()) {
-                put(replica.route(), true);
+                put(replica);
             }
         }
     }
@@ -146,9 +146,9 @@ final class LocalRoutes {
         return groups.computeIfAbsent(name, n -> new LocalGroup());
     }
 
-    private void put(BrokerRoute route, boolean isPresent) {
-        group(route.group()).replica =
-                new SharedEntry(route.term(), ++sequence, node, new Replica(route, isPresent));
+    private void put(Replica replica) {
+        BrokerRoute route = replica.route();
+        group(route.group()).replica = new SharedEntry(route.term(), ++sequence, node, replica);
     }
 
     /**

@@ -18,14 +18,15 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** A running name server, which listens on its port until it is closed. Thread-safe. */
 final class NameServer implements AutoCloseable {
@@ -37,13 +38,17 @@ final class NameServer implements AutoCloseable {
     private final @Nullable RouteExchange exchange;
     private final RemotingServer server;
     private final ExecutorService configWriter;
+    private final BiFunction<Listener, InetSocketAddress, RemotingServer> opener;
+    private volatile @Nullable RemotingServer external;
 
     private NameServer(
             RouteTable table,
             IoThreads threads,
             @Nullable RouteExchange exchange,
             RemotingServer server,
-            ExecutorService configWriter) {
+            ExecutorService configWriter,
+            BiFunction<Listener, InetSocketAddress, RemotingServer> opener) {
+        this.opener = opener;
         this.configWriter = configWriter;
         this.table = table;
         this.threads = threads;
@@ -93,16 +98,21 @@ final class NameServer implements AutoCloseable {
         RouteExchange exchange = null;
         try {
             exchange = memberOptions == null ? null : join(memberOptions, table, threads, security);
-            RemotingServer server =
-                    open(
-                            address,
-                            threads,
-                            requests(address, table, zones, config, configWriter),
-                            security);
+            BiFunction<Listener, InetSocketAddress, RemotingServer> opener =
+                    (listener, bind) ->
+                            open(
+                                    listener,
+                                    bind,
+                                    threads,
+                                    requests(listener, address, table, zones, config, configWriter),
+                                    security);
+            RemotingServer server = opener.apply(Listener.INTERNAL, address);
+            NameServer started =
+                    new NameServer(table, threads, exchange, server, configWriter, opener);
             if (exchange != null) {
-                exchange.onPartition(server::sendAway);
+                exchange.onPartition(() -> started.servers().forEach(RemotingServer::sendAway));
             }
-            return new NameServer(table, threads, exchange, server, configWriter);
+            return started;
         } catch (RuntimeException e) {
             if (exchange != null) {
                 exchange.close();
@@ -110,6 +120,26 @@ final class NameServer implements AutoCloseable {
             threads.close();
             throw e;
         }
+    }
+
+    /**
+     * Opens the port for external clients, and returns its number. Call it at most once.
+     *
+     * @throws WaystationException ({@code ERROR}) if it cannot be opened
+     */
+    int openExternal(InetSocketAddress address) {
+        RemotingServer opened = opener.apply(Listener.EXTERNAL, address);
+        external = opened;
+        return opened.address().getPort();
+    }
+
+    /** See {@link RemotingServer#advertiseAs}. */
+    void advertiseAs(String host, int port) {
+        server.advertiseAs(host, port);
+    }
+
+    private Stream<RemotingServer> servers() {
+        return Stream.concat(Stream.of(server), Stream.ofNullable(external));
     }
 
     private static RouteExchange join(
@@ -141,6 +171,7 @@ final class NameServer implements AutoCloseable {
     }
 
     private static NameServerRequests requests(
+            Listener listener,
             InetSocketAddress address,
             RouteTable table,
             ClientZones zones,
@@ -153,7 +184,7 @@ final class NameServer implements AutoCloseable {
                         + address.getPort()
                         + "\n";
         return new NameServerRequests(
-                new RouteResponses(table, config),
+                new RouteResponses(table, config, listener),
                 config,
                 configWriter,
                 zones,
@@ -162,6 +193,7 @@ final class NameServer implements AutoCloseable {
     }
 
     private static RemotingServer open(
+            Listener listener,
             InetSocketAddress address,
             IoThreads threads,
             NameServerRequests requests,
@@ -172,7 +204,7 @@ final class NameServer implements AutoCloseable {
         } catch (IOException e) {
             throw new WaystationException(
                     Category.ERROR,
-                    "nameserver.port "
+                    (listener == Listener.INTERNAL ? "nameserver.port " : "external.port ")
                             + address.getPort()
                             + " on "
                             + address.getHostString()
@@ -210,10 +242,14 @@ final class NameServer implements AutoCloseable {
         return threads;
     }
 
-    /** Returns an alarm if the port has nearly its maximum of connections. */
-    Optional<ReplicaAlarm> alarm() {
-        return SharedLimit.ofConnections("the name server", server.connectionsMax())
-                .alarm(server.connectionCount());
+    /** Returns the alarms about the number of connections and the external routes. */
+    Stream<ReplicaAlarm> alarms() {
+        int connections = servers().mapToInt(RemotingServer::connectionCount).max().orElse(0);
+        return Stream.concat(
+                SharedLimit.ofConnections("the name server", server.connectionsMax())
+                        .alarm(connections)
+                        .stream(),
+                external == null ? Stream.empty() : ExternalRoutes.alarm(table).stream());
     }
 
     /** Returns the bound port. */
@@ -227,7 +263,7 @@ final class NameServer implements AutoCloseable {
         if (exchange != null) {
             exchange.close();
         }
-        server.close();
+        servers().forEach(RemotingServer::close);
         configWriter.close();
         threads.close();
     }

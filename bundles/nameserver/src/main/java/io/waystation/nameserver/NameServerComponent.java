@@ -14,6 +14,7 @@ import io.waystation.spi.tls.RouteEncryption;
 import io.waystation.spi.topology.ClusterTopology;
 import io.waystation.spi.topology.NodeInfo;
 import io.waystation.spi.transport.NodeTransport;
+import io.waystation.wire.net.Addresses;
 import io.waystation.wire.net.IoThreads;
 
 import org.osgi.framework.BundleContext;
@@ -31,6 +32,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -60,6 +62,10 @@ public final class NameServerComponent {
         int nameserver_port();
 
         int nameserver_advertisedPort();
+
+        String external_address();
+
+        int external_port();
 
         String node_id();
 
@@ -106,6 +112,11 @@ public final class NameServerComponent {
                         config,
                         new PortSecurity(transport.tls(), access),
                         overlay);
+        Map<String, Object> readiness = new HashMap<>();
+        if (!settings.external_address().isEmpty()) {
+            readiness.put(
+                    "waystation.note", "external clients use " + openExternal(server, settings));
+        }
         server.tolerateSilence(transport::failureDetectionMs);
         tls = transport.tls();
         tls.reportRoutes(server::encryption);
@@ -114,10 +125,14 @@ public final class NameServerComponent {
                 settings.nameserver_advertisedPort() == 0
                         ? server.port()
                         : settings.nameserver_advertisedPort();
-        String advertised = settings.advertised_address();
-        String endpoint = (advertised.isEmpty() ? host : advertised) + ":" + port;
-        Map<String, Object> readiness =
-                Map.of("waystation.role", "nameserver", "waystation.endpoint", endpoint);
+        String advertised =
+                settings.advertised_address().isEmpty() ? host : settings.advertised_address();
+        if (isStandalone) {
+            server.advertiseAs(advertised, port);
+        }
+        String endpoint = advertised + ":" + port;
+        readiness.put("waystation.role", "nameserver");
+        readiness.put("waystation.endpoint", endpoint);
         // The gateway accepts connections on these threads, so an unused protocol needs none.
         threads = context.registerService(IoThreads.class, server.threads(), null);
         registration =
@@ -126,9 +141,22 @@ public final class NameServerComponent {
                         server.registry(),
                         FrameworkUtil.asDictionary(readiness));
         NodeAlarmSource source =
-                () -> Stream.concat(config.alarms().stream(), server.alarm().stream()).toList();
+                () -> Stream.concat(config.alarms().stream(), server.alarms()).toList();
         alarms = context.registerService(NodeAlarmSource.class, source, null);
         LOG.info("Name server listening on {}", endpoint);
+    }
+
+    private static String openExternal(NameServer server, Settings settings) {
+        try {
+            int port =
+                    server.openExternal(
+                            new InetSocketAddress(
+                                    settings.bind_address(), settings.external_port()));
+            return Addresses.format(settings.external_address(), port);
+        } catch (RuntimeException e) {
+            server.close();
+            throw e;
+        }
     }
 
     private static MemberOptions memberOptions(

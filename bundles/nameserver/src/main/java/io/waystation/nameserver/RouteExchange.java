@@ -151,8 +151,13 @@ final class RouteExchange implements RouteRegistry, AutoCloseable {
 
     @Override
     public void publish(BrokerRoute route) {
-        table.publish(route);
-        localRoutes.publish(route);
+        publish(route, "");
+    }
+
+    @Override
+    public void publish(BrokerRoute route, String externalAddress) {
+        table.publish(route, externalAddress);
+        localRoutes.publish(route, externalAddress);
         execute(this::send);
     }
 
@@ -369,7 +374,7 @@ final class RouteExchange implements RouteRegistry, AutoCloseable {
         BrokerRoute route = replica.route();
         if (replica.isPresent()) {
             warnOfDuplicateMaster(route);
-            table.publish(route);
+            table.publish(route, replica.externalAddress());
             failureDetector.onHeartbeat(route);
         } else {
             table.withdraw(route.group(), route.node(), route.term());

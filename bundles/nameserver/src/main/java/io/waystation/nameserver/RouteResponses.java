@@ -39,8 +39,10 @@ final class RouteResponses {
 
     private final RouteTable table;
     private final KvConfig config;
+    private final Listener listener;
 
-    RouteResponses(RouteTable table, KvConfig config) {
+    RouteResponses(RouteTable table, KvConfig config, Listener listener) {
+        this.listener = listener;
         this.table = table;
         this.config = config;
     }
@@ -118,7 +120,7 @@ final class RouteResponses {
         TopicRoute route =
                 new TopicRoute(name, 1, 1, QueueData.PERM_INHERIT | QueueData.PERM_WRITE, 0);
         return new TopicRouteData(
-                        named.stream().map(RouteResponses::broker).toList(),
+                        named.stream().map(this::broker).toList(),
                         named.stream().map(group -> queues(group, route, isWritable)).toList(),
                         null)
                 .encode();
@@ -171,7 +173,7 @@ final class RouteResponses {
 
     /** Returns an encoded {@code ClusterInfo} of the live groups. */
     byte[] clusters() {
-        return new ClusterInfo(liveGroups().stream().map(RouteResponses::broker).toList()).encode();
+        return new ClusterInfo(liveGroups().stream().map(this::broker).toList()).encode();
     }
 
     /** Returns an encoded {@code TopicList} of all topics. */
@@ -220,7 +222,7 @@ final class RouteResponses {
         for (GroupRoute group : liveGroups()) {
             if (group.group().value().equals(groupName)
                     && group.representative().cluster().equals(cluster)) {
-                addresses = group.addresses();
+                addresses = group.addresses(listener);
             }
         }
         return BrokerMemberGroup.encode(cluster, groupName, addresses);
@@ -281,10 +283,13 @@ final class RouteResponses {
         return table.groups().values().stream().filter(GroupRoute::isLive).toList();
     }
 
-    private static BrokerData broker(GroupRoute group) {
+    private BrokerData broker(GroupRoute group) {
         BrokerRoute representative = group.representative();
         return new BrokerData(
-                representative.cluster(), group.group().value(), group.addresses(), group.zone());
+                representative.cluster(),
+                group.group().value(),
+                group.addresses(listener),
+                group.zone());
     }
 
     private QueueData queues(GroupRoute group, TopicRoute topic, boolean isOffered) {

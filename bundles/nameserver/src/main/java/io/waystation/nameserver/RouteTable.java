@@ -62,10 +62,15 @@ final class RouteTable implements RouteRegistry {
     }
 
     @Override
-    public synchronized void publish(BrokerRoute route) {
+    public void publish(BrokerRoute route) {
+        publish(route, "");
+    }
+
+    @Override
+    public synchronized void publish(BrokerRoute route, String externalAddress) {
         GroupRoute known = group(route.group());
         if (!isStale(known, route.term())) {
-            put(known.with(route));
+            put(known.with(route, externalAddress));
         }
     }
 

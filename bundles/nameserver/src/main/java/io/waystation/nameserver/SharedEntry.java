@@ -38,6 +38,7 @@ import java.util.List;
  *          string  zone
  *          int64   broker id
  *          string  address
+ *          string  external address; omitted if empty, and ignored by earlier releases
  * Topics   string  broker group
  *          int16   bucket
  *          int32   number of Topic records that follow
@@ -75,7 +76,8 @@ record SharedEntry(Term term, long sequence, NodeId owner, Content content) {
      *
      * @param isPresent false if the replica has announced its shutdown
      */
-    record Replica(BrokerRoute route, boolean isPresent) implements Content {
+    record Replica(BrokerRoute route, String externalAddress, boolean isPresent)
+            implements Content {
         @Override
         public String key() {
             return "r/" + route.group().value() + "/" + route.node().value();
@@ -153,6 +155,9 @@ record SharedEntry(Term term, long sequence, NodeId owner, Content content) {
         out.writeUTF(route.zone());
         out.writeLong(route.brokerId());
         out.writeUTF(route.address());
+        if (!replica.externalAddress().isEmpty()) {
+            out.writeUTF(replica.externalAddress());
+        }
     }
 
     private static Replica replica(DataInputStream in, Term term) throws IOException {
@@ -166,6 +171,7 @@ record SharedEntry(Term term, long sequence, NodeId owner, Content content) {
                         in.readLong(),
                         in.readUTF(),
                         term),
+                in.available() > 0 ? in.readUTF() : "",
                 isPresent);
     }
 

@@ -44,7 +44,8 @@ class LocalFirstTest {
             Map.of("broker-a", READ_WRITE, "broker-b", READ_WRITE);
 
     private final RouteTable table = new RouteTable();
-    private final RouteResponses responses = new RouteResponses(table, new KvConfig());
+    private final RouteResponses responses =
+            new RouteResponses(table, new KvConfig(), Listener.INTERNAL);
 
     LocalFirstTest() {
         table.publish(route(A, NODE_1, "East", 0, 3));

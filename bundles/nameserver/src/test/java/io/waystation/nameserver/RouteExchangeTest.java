@@ -96,7 +96,7 @@ class RouteExchangeTest {
         /** Returns the group's addresses in this name server's table, by broker id. */
         Map<Long, String> addresses(GroupName group) {
             GroupRoute known = table.groups().get(group);
-            return known == null ? Map.of() : known.addresses();
+            return known == null ? Map.of() : known.addresses(Listener.INTERNAL);
         }
 
         boolean hasTopic(String topic, GroupName group) {

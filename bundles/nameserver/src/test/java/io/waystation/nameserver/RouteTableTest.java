@@ -32,7 +32,7 @@ class RouteTableTest {
     private long nowNs;
     private final RouteTable table = new RouteTable(() -> nowNs);
     private final KvConfig config = new KvConfig();
-    private final RouteResponses responses = new RouteResponses(table, config);
+    private final RouteResponses responses = new RouteResponses(table, config, Listener.INTERNAL);
 
     @Test
     void ignoresAMasterOfAnOlderTerm() {
@@ -181,7 +181,7 @@ class RouteTableTest {
     }
 
     private Map<Long, String> addresses(GroupName group) {
-        return group(group).addresses();
+        return group(group).addresses(Listener.INTERNAL);
     }
 
     private String noRoute(String topic) {

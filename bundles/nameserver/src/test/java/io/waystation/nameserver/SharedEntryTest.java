@@ -26,7 +26,7 @@ class SharedEntryTest {
             new SharedEntry(
                     term(7), 42, NODE_1, new Topics(A, 3, List.of(topic("T", 4), topic("主题", 1))));
     private final SharedEntry route =
-            new SharedEntry(term(7), 43, NODE_1, new Replica(replica(A, NODE_1, 0, 7), true));
+            new SharedEntry(term(7), 43, NODE_1, new Replica(replica(A, NODE_1, 0, 7), "", true));
 
     @Test
     void roundTrips() {

@@ -42,7 +42,7 @@ final class TlsSetups {
                                 inHome(data, settings.tls_passwordFile())),
                 inHome(data, settings.tls_trust()),
                 () -> hosts(settings),
-                String.join("", certifiable(List.of(advertised))),
+                certifiable(List.of(advertised, settings.external_address())),
                 certifiable(listed(settings)));
     }
 
@@ -57,6 +57,7 @@ final class TlsSetups {
                                 "localhost",
                                 "127.0.0.1",
                                 "::1",
+                                settings.external_address(),
                                 settings.advertised_address(),
                                 settings.bind_address(),
                                 settings.console_address()));

@@ -84,6 +84,8 @@ public final class TransportComponent
 
         String advertised_address();
 
+        String external_address();
+
         String console_address();
 
         String tls_mode();

@@ -77,7 +77,9 @@ final class TlsNodes implements AutoCloseable {
                                                         "127.0.0.1",
                                                         advertised.getOrDefault(
                                                                 name, "localhost"))),
-                                advertised.getOrDefault(name, ""),
+                                advertised.containsKey(name)
+                                        ? Set.of(advertised.get(name))
+                                        : Set.of(),
                                 Set.of()),
                         () -> Instant.now().plus(clockOffset));
         List<String> entries = new ArrayList<>(List.of(name + "@127.0.0.1:1"));

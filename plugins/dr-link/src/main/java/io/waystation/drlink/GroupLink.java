@@ -83,7 +83,8 @@ final class GroupLink implements AutoCloseable {
                 problem(status),
                 seeding.progress(),
                 primary.mode(status),
-                failureDetectionMs);
+                failureDetectionMs,
+                group.externalAddress());
     }
 
     private Text problem(@Nullable SiteStatus status) {
@@ -180,7 +181,11 @@ final class GroupLink implements AutoCloseable {
                         && own.committed().position() == 0;
         if ((master.isPresent() && !isAboutToLink) || epoch > own.epoch().number()) {
             boolean serves = isSameLog && master.filter(ReplicaView::isPrimary).isPresent();
-            authority.observe(epoch, serves ? peer.address() : "", known.get().node().zone());
+            authority.observe(
+                    epoch,
+                    serves ? peer.address() : "",
+                    known.get().node().zone(),
+                    known.get().group().externalAddress());
         }
     }
 

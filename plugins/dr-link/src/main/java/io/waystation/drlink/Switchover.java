@@ -121,7 +121,11 @@ record Switchover(LinkContext context) {
                                 context.options().site()));
         context.group()
                 .authority()
-                .observe(epoch, taken.isMaster() ? taken.address() : "", mirror.node().zone());
+                .observe(
+                        epoch,
+                        taken.isMaster() ? taken.address() : "",
+                        mirror.node().zone(),
+                        mirror.group().externalAddress());
     }
 
     private SiteStatus await(ReplicaView mirror, Predicate<SiteStatus> condition, Text failure) {

@@ -12,10 +12,13 @@ import io.waystation.system.server.CommandLine.Outcome;
 import io.waystation.system.server.Locations;
 import io.waystation.system.server.Prerequisites;
 import io.waystation.system.server.ServerKind;
+import io.waystation.system.server.Tunnel;
 
 import org.awaitility.Awaitility;
 
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -97,7 +100,12 @@ final class NamedHosts implements AutoCloseable {
 
     /** Opens a tunnel to a node, whose console then stays on loopback when it starts. */
     Tunnel tunnelTo(String node) throws IOException {
-        Tunnel tunnel = new Tunnel(network.commandPrefix(node));
+        Tunnel tunnel =
+                new Tunnel(
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                        network.commandPrefix(node),
+                        () -> "127.0.0.1",
+                        8180);
         tunnels.put(node, tunnel);
         return tunnel;
     }

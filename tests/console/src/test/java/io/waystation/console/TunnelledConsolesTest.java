@@ -2,6 +2,8 @@ package io.waystation.console;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.waystation.system.server.Tunnel;
+
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -1,5 +1,6 @@
 package io.waystation.nameserver;
 
+import io.waystation.spi.GroupName;
 import io.waystation.spi.access.AccessRules;
 import io.waystation.spi.access.ClientAccess;
 import io.waystation.spi.route.ClientZones;
@@ -39,6 +40,12 @@ public final class LocalNameServer implements AutoCloseable {
 
     public RouteRegistry registry() {
         return server.registry();
+    }
+
+    /** Returns the address of a group's master for external clients, or null. */
+    public String externalMaster(String group) {
+        GroupRoute route = ((RouteTable) registry()).groups().get(new GroupName(group));
+        return route == null ? null : route.addresses(Listener.EXTERNAL).get(0L);
     }
 
     public IoThreads threads() {

@@ -312,7 +312,8 @@ public final class Broker implements AutoCloseable {
                 engine.trimHolds(),
                 engine.alarms(),
                 store,
-                endpoint());
+                endpoint(),
+                port.externalEndpoint());
     }
 
     /** Returns whether the store may be reopened; see {@link GroupStore#isSafeToReopen}. */

@@ -191,21 +191,26 @@ public final class BrokerComponent {
 
     /**
      * Registers the readiness service that the launcher waits for. Called when all groups are
-     * ready.
+     * ready, and again when their endpoints change.
      */
-    private synchronized void ready(List<String> endpoints) {
+    private synchronized void ready(Supplier<List<String>> current) {
         if (isClosed) {
             return;
         }
+        List<String> endpoints = current.get();
         Map<String, Object> readiness =
                 Map.of(
                         "waystation.role",
                         "broker",
                         "waystation.endpoint",
                         endpoints.isEmpty() ? NO_GROUP : String.join(",", endpoints));
-        registration =
-                context.registerService(
-                        BrokerComponent.class, this, FrameworkUtil.asDictionary(readiness));
+        if (registration == null) {
+            registration =
+                    context.registerService(
+                            BrokerComponent.class, this, FrameworkUtil.asDictionary(readiness));
+        } else {
+            registration.setProperties(FrameworkUtil.asDictionary(readiness));
+        }
     }
 
     /**

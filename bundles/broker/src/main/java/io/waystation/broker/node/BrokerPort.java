@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -47,11 +48,16 @@ record BrokerPort(
         VipPort.Listener listener =
                 address -> RemotingServer.start(address, threads, handler, remoting);
         try {
-            return new BrokerPort(
-                    listener.start(options.bind()),
-                    new VipPort(options, listener),
-                    options.advertisedHost(),
-                    options.topology());
+            BrokerPort port =
+                    new BrokerPort(
+                            listener.start(options.bind()),
+                            new VipPort(options, listener),
+                            options.advertisedHost(),
+                            options.topology());
+            if (options.replicas().isStandalone()) {
+                port.server.advertiseAs(port.advertisedHost, port.advertisedPort());
+            }
+            return port;
         } catch (IOException e) {
             throw new WaystationException(
                     Category.ERROR,
@@ -73,14 +79,32 @@ record BrokerPort(
         return advertisedHost + ":" + advertisedPort();
     }
 
+    /** Returns the {@code host:port} for external clients, or an empty string. */
+    String externalEndpoint() {
+        return external().map(each -> each.getHostString() + ":" + each.getPort()).orElse("");
+    }
+
+    private Optional<InetSocketAddress> external() {
+        return topology.externalAddress(server.address().getPort());
+    }
+
     private int advertisedPort() {
         return topology.advertisedPort(server.address().getPort());
     }
 
     /**
-     * Returns the advertised address in the resolved form that messages carry as their store host.
+     * Returns the store host of messages, to which RocketMQ's tools connect for a message id. It is
+     * the external address if that resolves here, and otherwise the advertised one.
      */
     HostAddress storeHost() {
+        return external()
+                .map(each -> new InetSocketAddress(each.getHostString(), each.getPort()))
+                .filter(each -> !each.isUnresolved())
+                .map(HostAddress::of)
+                .orElseGet(this::advertisedStoreHost);
+    }
+
+    private HostAddress advertisedStoreHost() {
         try {
             return HostAddress.of(
                     new InetSocketAddress(InetAddress.getByName(advertisedHost), advertisedPort()));

@@ -28,6 +28,10 @@ public @interface BrokerSettings {
 
     int broker_advertisedPort();
 
+    String external_address();
+
+    int external_brokerPort();
+
     String broker_strategy();
 
     int broker_minInSync();

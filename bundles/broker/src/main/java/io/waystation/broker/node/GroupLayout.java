@@ -11,6 +11,7 @@ import io.waystation.spi.topology.GroupDefinition;
 import io.waystation.spi.topology.NodeInfo;
 import io.waystation.spi.topology.Topology;
 
+import java.net.InetSocketAddress;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -180,7 +181,21 @@ final class GroupLayout {
 
         @Override
         public int advertisedPort(int listeningPort) {
-            int advertised = settings.broker_advertisedPort();
+            return mapped(settings.broker_advertisedPort(), listeningPort);
+        }
+
+        @Override
+        public Optional<InetSocketAddress> externalAddress(int listeningPort) {
+            int port = mapped(settings.external_brokerPort(), listeningPort);
+            // Without a valid port the group still serves internal clients. The name servers raise
+            // an alarm.
+            return settings.external_address().isEmpty() || port < 1 || port > PORT_MAX
+                    ? Optional.empty()
+                    : Optional.of(
+                            InetSocketAddress.createUnresolved(settings.external_address(), port));
+        }
+
+        private int mapped(int advertised, int listeningPort) {
             int base = settings.broker_port();
             return advertised == 0 || base == 0 ? listeningPort : advertised + listeningPort - base;
         }

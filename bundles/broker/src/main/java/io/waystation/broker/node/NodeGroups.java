@@ -31,6 +31,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -71,7 +72,7 @@ final class NodeGroups implements AutoCloseable {
     private final HostedGroups settings;
     private final PlacementStore placements;
     private final NodeServices node;
-    private final Consumer<List<String>> whenReady;
+    private final Consumer<Supplier<List<String>>> whenReady;
     private final SerialExecutor executor;
     private volatile Runnable healthListener = () -> {};
     private final Map<GroupName, HostedGroup> groups = new ConcurrentSkipListMap<>();
@@ -94,8 +95,9 @@ final class NodeGroups implements AutoCloseable {
     /** The failure reason of each replica that should run on this node but could not be opened. */
     private final Map<GroupName, String> failures = new ConcurrentSkipListMap<>();
 
+    private final Map<GroupName, String> endpoints = new ConcurrentSkipListMap<>();
+
     // The following fields are guarded by this object's monitor.
-    private final Map<GroupName, String> endpoints = new TreeMap<>();
     private final Set<ReplicationStrategy> strategies = new LinkedHashSet<>();
     private boolean isReady;
     private boolean isClosed;
@@ -106,10 +108,12 @@ final class NodeGroups implements AutoCloseable {
      * Opens the replicas that the stored placements or, failing that, the settings assign to this
      * node.
      *
-     * @param whenReady called once with the groups' endpoints when all of them are ready
+     * @param whenReady called with the groups' endpoints when all of them are ready, and after each
+     *     later change. Calls may overlap, so it gets a supplier of the current ones
      * @throws io.waystation.spi.WaystationException if a port or a store cannot be opened
      */
-    NodeGroups(HostedGroups settings, NodeServices node, Consumer<List<String>> whenReady) {
+    NodeGroups(
+            HostedGroups settings, NodeServices node, Consumer<Supplier<List<String>>> whenReady) {
         this.self = settings.self();
         this.settings = settings;
         this.placements = new PlacementStore(settings.directory());
@@ -240,22 +244,18 @@ final class NodeGroups implements AutoCloseable {
 
     private void ready(GroupName group, String endpoint) {
         LOG.info("Broker listening on {}", endpoint);
-        synchronized (this) {
-            endpoints.put(group, endpoint);
-        }
+        endpoints.put(group, endpoint);
         checkReady();
     }
 
     private void checkReady() {
-        List<String> found;
         synchronized (this) {
-            if (isReady || isClosed || !endpoints.keySet().containsAll(groups.keySet())) {
+            if (isClosed || (!isReady && !endpoints.keySet().containsAll(groups.keySet()))) {
                 return;
             }
             isReady = true;
-            found = List.copyOf(endpoints.values());
         }
-        whenReady.accept(found);
+        whenReady.accept(() -> List.copyOf(endpoints.values()));
     }
 
     /**
@@ -358,7 +358,9 @@ final class NodeGroups implements AutoCloseable {
             hosted.beginHandOver();
             groups.remove(group);
             hosted.close();
+            endpoints.remove(group);
             tryOpen(next);
+            checkReady();
         }
     }
 
@@ -375,9 +377,7 @@ final class NodeGroups implements AutoCloseable {
             LOG.info("Removed the replica of group {} from this node", group);
         }
         retain(group, detail);
-        synchronized (this) {
-            endpoints.remove(group);
-        }
+        endpoints.remove(group);
         healthListener.run();
         checkReady();
     }

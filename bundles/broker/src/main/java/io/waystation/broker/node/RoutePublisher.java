@@ -24,6 +24,7 @@ public final class RoutePublisher {
     private final RouteRegistry registry;
     private final BrokerOptions options;
     private final String address;
+    private final String externalAddress;
     private final GroupEngine engine;
     private final FloatingEndpoint floating;
     private final GroupDurability durability;
@@ -44,6 +45,7 @@ public final class RoutePublisher {
         this.options = options;
         this.durability = new GroupDurability(options, engine.replica(), registry);
         this.address = port.endpoint();
+        this.externalAddress = port.externalEndpoint();
         this.floating =
                 new FloatingEndpoint(
                         engine.alarms(),
@@ -184,7 +186,10 @@ public final class RoutePublisher {
                                 : engine.site().fence().primaryZone(),
                         brokerId,
                         brokerAddress,
-                        term));
+                        term),
+                brokerAddress.equals(engine.site().fence().primaryAddress())
+                        ? engine.site().fence().primaryExternalAddress()
+                        : externalAddress);
     }
 
     /** Returns whether automatically created topics belong in this group. */

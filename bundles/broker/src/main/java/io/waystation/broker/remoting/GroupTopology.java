@@ -3,7 +3,9 @@ package io.waystation.broker.remoting;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 
+import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Provides a replica with the current cluster topology: the broker groups, the nodes of its own
@@ -37,6 +39,13 @@ public interface GroupTopology {
     /** Maps the replica's listening port to the port that is advertised to clients. */
     default int advertisedPort(int listeningPort) {
         return listeningPort;
+    }
+
+    /**
+     * Returns the unresolved address at which external clients reach a listening port, if they can.
+     */
+    default Optional<InetSocketAddress> externalAddress(int listeningPort) {
+        return Optional.empty();
     }
 
     /** Returns whether a port is configured for a service or a broker group on this host. */

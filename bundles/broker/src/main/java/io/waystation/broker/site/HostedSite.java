@@ -99,6 +99,11 @@ public final class HostedSite implements SiteGroup {
     }
 
     @Override
+    public String externalAddress() {
+        return access.find().map(OpenReplica::externalAddress).orElse("");
+    }
+
+    @Override
     public boolean requiresLease() {
         return access.find()
                 .map(replica -> replica.site().fence().setup().requiresLease())

@@ -40,6 +40,7 @@ import java.util.stream.StreamSupport;
  * keep the store open during a call.
  *
  * @param address the {@code host:port} that clients connect to
+ * @param externalAddress the same for external clients; empty if there is none
  */
 public record OpenReplica(
         SiteGate site,
@@ -48,7 +49,8 @@ public record OpenReplica(
         TrimHolds trimHolds,
         GroupAlarms alarms,
         GroupStore store,
-        String address) {
+        String address,
+        String externalAddress) {
     SiteState state() {
         return site.state();
     }

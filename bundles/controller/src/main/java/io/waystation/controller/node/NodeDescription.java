@@ -111,6 +111,7 @@ record NodeDescription(Map<String, Object> settings) {
         return settings.keySet().stream()
                 // Exclude controller.port, because nothing listens on it.
                 .filter(key -> key.endsWith(".port") && !key.equals("controller.port"))
+                .filter(key -> !key.equals("external.port") || !text("external.address").isEmpty())
                 .collect(Collectors.toMap(key -> key, this::port));
     }
 

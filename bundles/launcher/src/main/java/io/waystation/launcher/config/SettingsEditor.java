@@ -303,6 +303,11 @@ public record SettingsEditor(Home home, Map<String, String> overrides)
         }
     }
 
+    /** Returns whether the settings have been changed, and no start has succeeded with them yet. */
+    public static boolean canRollBack(Home home) {
+        return Files.exists(sibling(home, BEFORE));
+    }
+
     private static Path sibling(Home home, String suffix) {
         return home.settings().resolveSibling(Home.SETTINGS_FILE + "." + suffix);
     }

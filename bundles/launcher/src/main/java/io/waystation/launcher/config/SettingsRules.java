@@ -28,6 +28,7 @@ final class SettingsRules {
 
     static void check(Settings settings, List<Text> problems) {
         checkAddresses(settings, problems);
+        checkExternal(settings, problems);
         checkPorts(settings, problems);
         checkMessageSize(settings, problems);
         checkJournal(settings, problems);
@@ -62,6 +63,31 @@ final class SettingsRules {
                                     + "; write advertised.address=<name or IP address by which"
                                     + " clients reach this machine>"
                                     + example()));
+        }
+    }
+
+    private static void checkExternal(Settings settings, List<Text> problems) {
+        String key = "external.address";
+        if (isWildcard(settings.text(key))) {
+            problems.add(
+                    Text.concat(
+                            settings.source(key) + ": ",
+                            Text.of(
+                                    "SETTING_EXTERNAL_WILDCARD",
+                                    "Clients cannot connect to external.address={0}: enter the name"
+                                            + " or IP address that they use, such as localhost",
+                                    settings.text(key))));
+        }
+        String port = "external.brokerPort";
+        if ((Long) settings.value(port) != 0
+                && (settings.text(key).isEmpty() || settings.port("broker.port") == 0)) {
+            problems.add(
+                    Text.concat(
+                            settings.source(port) + ": ",
+                            Text.of(
+                                    "SETTING_EXTERNAL_PORT",
+                                    "external.brokerPort requires external.address and a fixed"
+                                            + " broker.port")));
         }
     }
 

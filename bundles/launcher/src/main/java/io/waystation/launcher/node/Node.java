@@ -105,6 +105,7 @@ public final class Node {
     public static int run(
             Installation installation, Home home, Map<String, String> overrides, PrintStream out)
             throws IOException, InterruptedException {
+        HostNames.shortenCache();
         home.create(installation);
         Settings settings = Settings.load(home.settings(), overrides);
         try (NodeLock _ = NodeLock.tryAcquire(home).orElseThrow(() -> alreadyRunning(home))) {
@@ -193,6 +194,8 @@ public final class Node {
                 current.context(), Runnable.class, current.clientWait()::skip, "skip-wait");
         new HomeServices(guard, publisher::pluginValues).register(current.context());
         Set<Role> roles = rolesToRun(current.installedRoles());
+        HostNames.await(
+                settings, SettingsEditor.canRollBack(home), new ProblemReport(current.context()));
         Ports.check(settings, roles);
         current.startRoles(PendingRestore.isReplayDue(home) ? Duration.ofDays(1) : START_TIMEOUT);
         Components components = new Components(current.context(), current::isBuiltIn);
@@ -208,6 +211,21 @@ public final class Node {
                         current.context(), components, roles, settings.text("broker.strategy"));
         Map<Role, String> endpoints = readiness.await();
         markReady(endpoints, readiness.notes());
+        // Not on the reporting thread, which a stop may wait for while it holds this object's lock.
+        readiness.onChange(() -> Thread.startVirtualThread(() -> updateEndpoints(readiness)));
+        updateEndpoints(readiness);
+    }
+
+    private synchronized void updateEndpoints(Readiness readiness) {
+        if (stopping || stopped) {
+            return;
+        }
+        Map<String, String> roles = new LinkedHashMap<>(state.roles());
+        readiness.endpoints().forEach((role, endpoint) -> roles.put(role.label(), endpoint));
+        if (!roles.equals(state.roles())) {
+            state = state.with(state.phase(), roles);
+            writeState(state);
+        }
     }
 
     /**

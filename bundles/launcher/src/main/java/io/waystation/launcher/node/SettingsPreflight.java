@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Checks changed settings against this machine, to find what would fail the next start: a port in
@@ -62,6 +63,11 @@ record SettingsPreflight(Home home, Settings running, Settings next) {
         }
         if (key.equals("bind.address")) {
             return bind(key, next.text(key), 0);
+        }
+        if (key.equals("external.address")) {
+            return running.text(key).isEmpty()
+                    ? problem(SettingsCatalog.get("external.port")).or(() -> certificate(key))
+                    : certificate(key);
         }
         if (key.equals("console.address")) {
             return bind(key, consoleAddress(), 0);
@@ -121,12 +127,13 @@ record SettingsPreflight(Home home, Settings running, Settings next) {
     /** Verifies the certificate that a changed file belongs to. */
     private Optional<Text> certificate(String key) {
         return switch (key) {
-            case "tls.certificate", "tls.key", "tls.passwordFile" ->
+            case "external.address", "tls.certificate", "tls.key", "tls.passwordFile" ->
                     verify(
                             "tls.certificate",
                             file("tls.key"),
                             file("tls.passwordFile"),
-                            CertificateIssuer.certifiable(next.advertisedAddress()).stream()
+                            Stream.of(next.advertisedAddress(), next.text("external.address"))
+                                    .flatMap(host -> CertificateIssuer.certifiable(host).stream())
                                     .toList());
             case "console.tls.keystore", "console.tls.passwordFile" ->
                     verify(

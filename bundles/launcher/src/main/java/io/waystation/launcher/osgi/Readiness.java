@@ -4,6 +4,7 @@ import io.waystation.launcher.home.Role;
 import io.waystation.launcher.home.StartException;
 import io.waystation.spi.settings.catalog.StrategyName;
 
+import org.osgi.framework.AllServiceListener;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceListener;
@@ -61,17 +62,27 @@ public final class Readiness {
      * @throws StartException if a component of the installation has failed
      */
     public Map<Role, String> await() throws InterruptedException {
-        ServiceListener listener = event -> signal();
-        try {
-            context.addServiceListener(listener, FILTER);
-        } catch (InvalidSyntaxException e) {
-            throw new IllegalStateException(e);
-        }
+        ServiceListener listener = listen(this::signal);
         try {
             return awaitRoles();
         } finally {
             context.removeServiceListener(listener);
         }
+    }
+
+    /** Runs an action, which must not block, whenever the {@link #endpoints} may have changed. */
+    public void onChange(Runnable action) {
+        ServiceListener unused = listen(action);
+    }
+
+    private ServiceListener listen(Runnable action) {
+        AllServiceListener listener = _ -> action.run();
+        try {
+            context.addServiceListener(listener, FILTER);
+        } catch (InvalidSyntaxException e) {
+            throw new IllegalStateException(e);
+        }
+        return listener;
     }
 
     private Map<Role, String> awaitRoles() throws InterruptedException {
@@ -119,7 +130,8 @@ public final class Readiness {
         }
     }
 
-    private Map<Role, String> endpoints() {
+    /** Returns the current endpoints of the ready roles, in the order of the READY line. */
+    public Map<Role, String> endpoints() {
         Map<Role, Set<String>> found = new EnumMap<>(Role.class);
         for (ServiceReference<?> reference : references()) {
             if (reference.getProperty(ROLE) instanceof String name

@@ -145,6 +145,20 @@ class SettingsTest {
     }
 
     @Test
+    void externalSettingsMustBeUsable() throws IOException {
+        for (String settings :
+                List.of(
+                        "external.address=0.0.0.0",
+                        "external.address=localhost:19876",
+                        "external.brokerPort=20911",
+                        "external.address=localhost\nexternal.brokerPort=20911\nbroker.port=0")) {
+            List<String> problems = problems(settings, Map.of());
+            assertEquals(1, problems.size(), settings);
+            assertTrue(problems.getFirst().contains("external."), problems::toString);
+        }
+    }
+
+    @Test
     void advertisedAddressDefaultsToBindAddress() throws IOException {
         Settings settings = load("bind.address=10.1.2.3\n", Map.of());
 

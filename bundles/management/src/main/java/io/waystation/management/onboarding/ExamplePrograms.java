@@ -5,6 +5,7 @@ import io.waystation.management.certificate.CertificateMode;
 import io.waystation.management.certificate.StoredCertificates;
 import io.waystation.management.connect.Cluster;
 import io.waystation.management.plugin.Plugins;
+import io.waystation.management.settings.ExternalNameServers;
 import io.waystation.management.state.KeyValueCache;
 import io.waystation.management.tls.TlsActions;
 import io.waystation.spi.tls.TlsPolicy;
@@ -20,8 +21,15 @@ public final class ExamplePrograms {
     private final Plugins plugins;
     private final TlsActions tls;
     private final KeyValueCache store;
+    private final ExternalNameServers externalNameServers;
 
-    public ExamplePrograms(Cluster cluster, Plugins plugins, TlsActions tls, KeyValueCache store) {
+    public ExamplePrograms(
+            Cluster cluster,
+            Plugins plugins,
+            TlsActions tls,
+            KeyValueCache store,
+            ExternalNameServers externalNameServers) {
+        this.externalNameServers = externalNameServers;
         this.cluster = cluster;
         this.plugins = plugins;
         this.tls = tls;
@@ -42,6 +50,12 @@ public final class ExamplePrograms {
                             + " Java cannot present");
         }
         String endpoints = ClientEndpoints.of(client, cluster.nameServers(), plugins::ports);
+        String external = externalNameServers.find();
+        String note = "";
+        if (!external.isEmpty()) {
+            note = "// Inside the nodes' network, connect to " + endpoints + " instead.\n";
+            endpoints = ClientEndpoints.of(client, external, plugins::ports);
+        }
         String code =
                 new ProgramTemplate(client)
                         .fill(
@@ -66,6 +80,6 @@ public final class ExamplePrograms {
                                         "tls",
                                         Boolean.toString(usesTls)));
         return new ExampleProgram(
-                application.name(), secretKey, code, usesTls ? status.trustPem() : "");
+                application.name(), secretKey, note + code, usesTls ? status.trustPem() : "");
     }
 }

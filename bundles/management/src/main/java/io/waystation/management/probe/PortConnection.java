@@ -54,7 +54,7 @@ final class PortConnection implements AutoCloseable {
             InetSocketAddress parsed = Addresses.parse(address);
             InetSocketAddress resolved =
                     new InetSocketAddress(parsed.getHostString(), parsed.getPort());
-            channel = client.connect(resolved, CONNECT_MS_MAX).join();
+            channel = client.connectAsAdvertised(resolved, CONNECT_MS_MAX).join();
         }
         return channel;
     }

@@ -41,6 +41,7 @@ import io.waystation.management.retention.TopicRetentionActions;
 import io.waystation.management.secrets.RotationFeature;
 import io.waystation.management.secrets.SecretsFeature;
 import io.waystation.management.settings.EffectiveSettings;
+import io.waystation.management.settings.ExternalNameServers;
 import io.waystation.management.settings.GroupSettings;
 import io.waystation.management.settings.NodeSettings;
 import io.waystation.management.setup.JoinTokens;
@@ -101,7 +102,8 @@ public final class Features {
                     ManagementFeature.of(Topics.class, TopicsApi.class),
                     ManagementFeature.of(ConsumerGroups.class, ConsumerGroupsApi.class),
                     ManagementFeature.of(QueueHeads.class),
-                    ManagementFeature.of(Onboarding.class, ExamplePrograms.class),
+                    ManagementFeature.of(
+                            Onboarding.class, ExamplePrograms.class, ExternalNameServers.class),
                     ManagementFeature.of(Messages.class, MessagesApi.class),
                     ManagementFeature.of(MessageBrowser.class, BulkResend.class, DeadLetters.class),
                     ManagementFeature.of(Traces.class),

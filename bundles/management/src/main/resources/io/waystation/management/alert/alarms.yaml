@@ -399,6 +399,19 @@
     remedy: 请同步时钟。
   manual: tasks/cluster.md#clocks
 
+- name: EXTERNAL_ADDRESS
+  severity: warning
+  scope: node
+  condition: the node serves external clients, and a replica in its routes has no external address of its own
+  en:
+    title: External address missing or repeated
+    remedy: Give each broker node its own pair of external.address and external.brokerPort.
+  zh:
+    title: 外部地址缺失或重复
+    remedy: 请为每个 Broker 节点设置各不相同的 external.address 与 external.brokerPort 组合。
+  page: configuration
+  manual: tasks/addresses.md
+
 - name: SETTING_IGNORED
   severity: warning
   scope: node

@@ -21,6 +21,11 @@ public interface RouteRegistry {
     /** Publishes the route of a new or changed replica of a broker group. */
     void publish(BrokerRoute route);
 
+    /** Publishes a route with its {@code host:port} for external clients, which may be empty. */
+    default void publish(BrokerRoute route, String externalAddress) {
+        publish(route);
+    }
+
     /**
      * Publishes created or changed topics of a group.
      *

@@ -59,6 +59,12 @@ public interface SiteAuthority {
      */
     void observe(int epoch, String primaryAddress, String primaryZone);
 
+    /** Reports the same, with that master's address for external clients, which may be empty. */
+    default void observe(
+            int epoch, String primaryAddress, String primaryZone, String externalAddress) {
+        observe(epoch, primaryAddress, primaryZone);
+    }
+
     /**
      * Reports the feature level of the other site. A log that is replicated between sites starts
      * recording its {@link io.waystation.spi.log.Lineage} only once both sites are at level 3.

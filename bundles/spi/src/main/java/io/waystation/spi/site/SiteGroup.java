@@ -41,6 +41,14 @@ public interface SiteGroup {
     Optional<SiteStatus> status();
 
     /**
+     * Returns the open replica's {@code host:port} for external clients, or an empty string. Does
+     * not block.
+     */
+    default String externalAddress() {
+        return "";
+    }
+
+    /**
      * Returns whether the replica serves clients only under a site lease. When a witness is added,
      * this becomes true a moment after the link has learned of it.
      */

@@ -22,7 +22,7 @@ import java.util.function.Supplier;
  * @param trust the {@code tls.trust} setting (trusted CA certificates), or null
  * @param hosts supplies the host names for a certificate from the cluster CA; called only when one
  *     is needed
- * @param advertised the host that routes give to clients; empty if it is unknown
+ * @param advertised the hosts that routes give to internal and external clients
  * @param listed the {@code tls.hosts} setting
  */
 public record TlsSetup(
@@ -33,7 +33,7 @@ public record TlsSetup(
         @Nullable TlsFiles certificate,
         @Nullable Path trust,
         Supplier<Set<String>> hosts,
-        String advertised,
+        Set<String> advertised,
         Set<String> listed) {
 
     /**
@@ -42,9 +42,7 @@ public record TlsSetup(
      */
     Set<String> requiredHosts() {
         Set<String> required = new TreeSet<>(certificate == null ? listed : Set.of());
-        if (!advertised.isEmpty()) {
-            required.add(advertised);
-        }
+        required.addAll(advertised);
         return required;
     }
 }

@@ -2,7 +2,7 @@ package io.waystation.wire.net;
 
 import java.net.InetSocketAddress;
 
-/** Parses {@code host:port} addresses. An IPv6 host may be in brackets. Stateless. */
+/** Parses and formats {@code host:port} addresses. An IPv6 host may be in brackets. Stateless. */
 public final class Addresses {
 
     private static final int PORT_MAX = 65_535;
@@ -24,6 +24,11 @@ public final class Addresses {
         boolean bracketed = host.startsWith("[") && host.endsWith("]");
         return InetSocketAddress.createUnresolved(
                 bracketed ? host.substring(1, host.length() - 1) : host, port);
+    }
+
+    /** Returns {@code host:port}, with an IPv6 host in brackets. */
+    public static String format(String host, int port) {
+        return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
     }
 
     private static int port(String digits) {

@@ -77,8 +77,22 @@ public final class RemotingClient implements AutoCloseable {
      * CallException} if the connect fails or times out.
      */
     public CompletableFuture<RemotingChannel> connect(InetSocketAddress address, int timeoutMs) {
+        return open(address, RemotingServer.unmapped(address), timeoutMs);
+    }
+
+    /**
+     * Like {@link #connect}, but takes other processes' way to a server in this one; see {@link
+     * RemotingServer#advertiseAs}.
+     */
+    public CompletableFuture<RemotingChannel> connectAsAdvertised(
+            InetSocketAddress address, int timeoutMs) {
+        return open(address, address, timeoutMs);
+    }
+
+    private CompletableFuture<RemotingChannel> open(
+            InetSocketAddress address, InetSocketAddress target, int timeoutMs) {
         CompletableFuture<RemotingChannel> opened = new CompletableFuture<>();
-        ChannelFuture connecting = bootstrap(address, timeoutMs).connect(address);
+        ChannelFuture connecting = bootstrap(address, timeoutMs).connect(target);
         Channel channel = connecting.channel();
         connecting.addListener(
                 connected -> {

@@ -17,9 +17,11 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -32,6 +34,9 @@ public final class RemotingServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RemotingServer.class);
     private static final int BACKLOG = 1024;
     private static final long RELEASE_MS = 3_000;
+
+    /** This process's servers whose advertised address is mapped, by that unresolved address. */
+    private static final Map<InetSocketAddress, RemotingServer> MAPPED = new ConcurrentHashMap<>();
 
     private final RequestHandler handler;
     private final RemotingOptions options;
@@ -128,6 +133,42 @@ public final class RemotingServer implements AutoCloseable {
         return (InetSocketAddress) listener.localAddress();
     }
 
+    /**
+     * Declares the address that routes give for this server. A mapped one often exists only outside
+     * the machine or container, so clients in this process then connect to the bound address.
+     * Blocks for a name lookup.
+     */
+    public void advertiseAs(String host, int port) {
+        if (port != address().getPort() || !isLocal(host)) {
+            MAPPED.put(InetSocketAddress.createUnresolved(host, port), this);
+        }
+    }
+
+    private static boolean isLocal(String host) {
+        try {
+            InetAddress address = InetAddress.getByName(host);
+            return address.isLoopbackAddress()
+                    || NetworkInterface.getByInetAddress(address) != null;
+        } catch (IOException unknown) {
+            return false;
+        }
+    }
+
+    /** Returns where this process connects in order to reach an address. */
+    static InetSocketAddress unmapped(InetSocketAddress address) {
+        RemotingServer own =
+                MAPPED.get(
+                        InetSocketAddress.createUnresolved(
+                                address.getHostString(), address.getPort()));
+        if (own == null) {
+            return address;
+        }
+        InetSocketAddress bound = own.address();
+        return bound.getAddress().isAnyLocalAddress()
+                ? new InetSocketAddress(InetAddress.getLoopbackAddress(), bound.getPort())
+                : bound;
+    }
+
     /** Returns a live view of the open connections. */
     public Collection<AcceptedConnection> connections() {
         return Collections.unmodifiableCollection(connections);
@@ -183,6 +224,7 @@ public final class RemotingServer implements AutoCloseable {
     /** Stops accepting connections. Existing connections stay open. */
     public void stopAccepting() {
         closed = true;
+        MAPPED.values().remove(this);
         listener.close().awaitUninterruptibly();
         awaitSocketRelease(listener.eventLoop());
     }

@@ -22,6 +22,7 @@ import java.util.List;
  * @param seeding the progress of the replica's current or last snapshot download
  * @param mode the mode of the link, if this replica is the primary site's master
  * @param failureDetectionMs the {@code cluster.failureDetectionMs} of the replica's site
+ * @param externalAddress the replica's {@code host:port} for external clients, or empty
  */
 public record GroupReport(
         GroupName name,
@@ -33,4 +34,5 @@ public record GroupReport(
         Text problem,
         SeedingProgress seeding,
         ModeReport mode,
-        int failureDetectionMs) {}
+        int failureDetectionMs,
+        String externalAddress) {}

@@ -199,12 +199,17 @@ public final class LinkCodec {
                 .text(mode.phase().name())
                 .number(mode.required())
                 .text(mode.reason().toString());
-        boolean hasCodes = !group.problem().isPlain() || !mode.reason().isPlain();
+        // Each optional field needs those before it.
+        boolean isExternal = !group.externalAddress().isEmpty();
+        boolean hasCodes = isExternal || !group.problem().isPlain() || !mode.reason().isPlain();
         if (hasCodes || group.failureDetectionMs() != DEFAULT_FAILURE_DETECTION_MS) {
             out.number(group.failureDetectionMs());
         }
         if (hasCodes) {
             out.text(group.problem().codes()).text(mode.reason().codes());
+        }
+        if (isExternal) {
+            out.text(group.externalAddress());
         }
     }
 
@@ -240,7 +245,8 @@ public final class LinkCodec {
                 in.withCodes(group.problem().toString()),
                 seeding,
                 new ModeReport(isSync, phase, required, in.withCodes(reason)),
-                failureDetectionMs);
+                failureDetectionMs,
+                in.hasMore() ? in.text() : "");
     }
 
     private static void putPromise(PacketWriter out, VoteStore.Promise promise) {
@@ -278,7 +284,8 @@ public final class LinkCodec {
                 Text.plain(in.text()),
                 SeedingProgress.NONE,
                 ModeReport.NONE,
-                DEFAULT_FAILURE_DETECTION_MS);
+                DEFAULT_FAILURE_DETECTION_MS,
+                "");
     }
 
     private static void putStatus(PacketWriter out, SiteStatus status) {

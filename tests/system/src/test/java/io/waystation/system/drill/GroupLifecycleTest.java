@@ -10,6 +10,7 @@ import io.waystation.client.Puller;
 import io.waystation.client.Waystation;
 import io.waystation.drill.cluster.FreePorts;
 import io.waystation.system.release.ConsoleApi;
+import io.waystation.system.server.CommandLine;
 import io.waystation.system.server.CommandLine.Outcome;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
@@ -74,12 +75,14 @@ final class GroupLifecycleTest {
             int port = freePort();
             run("broker-group move-port a --port " + port);
             nodes.await("the new port", () -> run("broker-group list --json").contains(":" + port));
+            awaitStatus("a@127.0.0.1:" + port + ",g1@.*");
             messages.awaitMoreIn("a");
             refused("broker-group delete g1", "must be consumed first");
             assertEquals(Set.of(), messages.missing(nameServers));
             assertSendsAreRefused("g1");
             consume("g1");
             run("broker-group delete g1");
+            awaitStatus("a@127.0.0.1:" + port);
             messages.awaitMoreIn("a");
         }
         nodes.await(
@@ -94,6 +97,23 @@ final class GroupLifecycleTest {
         nodes.await("JMS in its new home", () -> tell("jms list").code() == 0);
         run("jms put invoices");
         refused("broker-group create g1", "cannot be used again");
+    }
+
+    private void awaitStatus(String brokers) throws Exception {
+        nodes.await(
+                "the status " + brokers,
+                () ->
+                        ThreeNodes.JSON
+                                .readTree(
+                                        CommandLine.run(
+                                                        "",
+                                                        "status",
+                                                        "--json",
+                                                        "--home=" + nodes.home("n1"))
+                                                .out())
+                                .path("broker")
+                                .asText()
+                                .matches(brokers));
     }
 
     private void refusesBadInput() throws IOException {

@@ -1,11 +1,12 @@
 package io.waystation.system.drill;
 
-import static io.waystation.system.drill.SwitchedNetwork.address;
+import static io.waystation.system.server.SwitchedNetwork.address;
 
 import io.waystation.system.server.CommandLine;
 import io.waystation.system.server.Locations;
 import io.waystation.system.server.Prerequisites;
 import io.waystation.system.server.ServerKind;
+import io.waystation.system.server.SwitchedNetwork;
 
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;

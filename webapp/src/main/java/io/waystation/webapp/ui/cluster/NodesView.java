@@ -15,6 +15,7 @@ import io.waystation.management.cluster.Nodes;
 import io.waystation.management.cluster.Voters;
 import io.waystation.management.connect.BrokerGroup;
 import io.waystation.management.service.Operator;
+import io.waystation.management.settings.ExternalNameServers;
 import io.waystation.management.setup.NodeReplacement;
 import io.waystation.management.setup.NodeSetup;
 import io.waystation.management.topology.HeldSettings;
@@ -51,11 +52,13 @@ public final class NodesView extends LiveView<NodesView.Data> {
             List<Node> nodes,
             List<BrokerGroup> groups,
             TopologyReport topology,
-            List<Alarm> alarms) {}
+            List<Alarm> alarms,
+            String externalNameServers) {}
 
     private final Rows<Node> nodes = new Rows<>(Node::id);
     private final DataGrid<Node> grid = new DataGrid<>(nodes);
     private final Paragraph nameServers = new Paragraph();
+    private final Paragraph externalNameServers = new Paragraph();
     private final ReplicationPicture picture = new ReplicationPicture("cluster");
     private transient TopologyReport topology = TopologyReport.NONE;
     private transient List<Alarm> alarms = List.of();
@@ -77,7 +80,12 @@ public final class NodesView extends LiveView<NodesView.Data> {
         AddNodeView.offerIn(this);
 
         nameServers.setId("name-servers");
-        add(grid, nameServers, new Panel(getTranslation("overview.topology"), picture));
+        externalNameServers.setId("external-name-servers");
+        add(
+                grid,
+                nameServers,
+                externalNameServers,
+                new Panel(getTranslation("overview.topology"), picture));
     }
 
     private void configureGrid() {
@@ -204,7 +212,12 @@ public final class NodesView extends LiveView<NodesView.Data> {
                 operator.nodes().list().stream()
                         .filter(node -> !report.removedNodes().contains(node.id()))
                         .toList();
-        return new Data(members, operator.brokerGroups().list(), report, operator.alarms().list());
+        return new Data(
+                members,
+                operator.brokerGroups().list(),
+                report,
+                operator.alarms().list(),
+                operator.feature(ExternalNameServers.class).find());
     }
 
     @Override
@@ -215,6 +228,9 @@ public final class NodesView extends LiveView<NodesView.Data> {
         nameServers.setVisible(!topology.nameServers().isEmpty());
         nameServers.setText(
                 getTranslation("topology.nameServers", String.join(";", topology.nameServers())));
+        externalNameServers.setVisible(!data.externalNameServers.isEmpty());
+        externalNameServers.setText(
+                getTranslation("topology.externalNameServers", data.externalNameServers));
         picture.show(Diagram.ofCluster(data.nodes, data.groups));
     }
 }

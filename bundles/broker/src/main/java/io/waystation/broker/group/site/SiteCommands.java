@@ -53,7 +53,13 @@ final class SiteCommands implements SiteAuthority {
 
     @Override
     public void observe(int epoch, String primaryAddress, String primaryZone) {
-        post(() -> fence.observe(epoch, primaryAddress, primaryZone));
+        observe(epoch, primaryAddress, primaryZone, "");
+    }
+
+    @Override
+    public void observe(
+            int epoch, String primaryAddress, String primaryZone, String externalAddress) {
+        post(() -> fence.observe(epoch, primaryAddress, primaryZone, externalAddress));
     }
 
     @Override

@@ -23,7 +23,7 @@ public final class SiteFence {
     private final NodeClock clock;
     private final BooleanSupplier isMaster;
     private volatile SiteSetup setup = SiteSetup.NONE;
-    private volatile Peer peer = new Peer(0, "", "");
+    private volatile Peer peer = new Peer(0, "", "", "");
     private volatile SiteAuthority.Permit permit = new SiteAuthority.Permit(-1, 0, 0);
     private volatile boolean isWaitingForPeer;
     private volatile long waitUntilNs;
@@ -33,7 +33,8 @@ public final class SiteFence {
 
     private record ReadLease(int epoch, long untilNs) {}
 
-    private record Peer(int epoch, String primaryAddress, String primaryZone) {}
+    private record Peer(
+            int epoch, String primaryAddress, String primaryZone, String externalAddress) {}
 
     SiteFence(SiteState state, NodeClock clock, BooleanSupplier isMaster) {
         this.isMaster = isMaster;
@@ -133,6 +134,11 @@ public final class SiteFence {
         return peer.primaryZone;
     }
 
+    /** Returns the external address of the master at {@link #primaryAddress}; may be empty. */
+    public String primaryExternalAddress() {
+        return peer.externalAddress;
+    }
+
     /** Returns why clients may not read the group's messages on this node, or null if they may. */
     public @Nullable String readRefusal() {
         if (state.isObsolete()) {
@@ -229,9 +235,9 @@ public final class SiteFence {
                 : Long.MAX_VALUE;
     }
 
-    void observe(int epoch, String primaryAddress, String primaryZone) {
+    void observe(int epoch, String primaryAddress, String primaryZone, String externalAddress) {
         if (epoch > peer.epoch || (epoch == peer.epoch && !primaryAddress.isEmpty())) {
-            peer = new Peer(epoch, primaryAddress, primaryZone);
+            peer = new Peer(epoch, primaryAddress, primaryZone, externalAddress);
         }
         endStartupWait();
     }

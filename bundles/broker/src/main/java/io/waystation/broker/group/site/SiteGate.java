@@ -46,6 +46,7 @@ public final class SiteGate {
     private volatile boolean isWriting;
     private SiteRole reportedRole = SiteRole.UNLINKED;
     private String reportedAddress = "";
+    private String reportedExternalAddress = "";
     private boolean wasReadOnly;
 
     private record Pause(int epoch, long untilNs, CompletableFuture<LogPoint> drained) {}
@@ -258,10 +259,12 @@ public final class SiteGate {
         }
         if (fence.role() != reportedRole
                 || !fence.primaryAddress().equals(reportedAddress)
+                || !fence.primaryExternalAddress().equals(reportedExternalAddress)
                 || isReadOnly() != wasReadOnly) {
             wasReadOnly = isReadOnly();
             reportedRole = fence.role();
             reportedAddress = fence.primaryAddress();
+            reportedExternalAddress = fence.primaryExternalAddress();
             writers.siteChanged();
         }
     }

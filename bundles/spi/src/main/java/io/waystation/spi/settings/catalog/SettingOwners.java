@@ -28,6 +28,7 @@ final class SettingOwners {
         declare(SITE, ReplicationSettings.ALL);
         declare(NODE, AdvertisedPortSettings.ALL);
         declare(NODE, DataProtectionSettings.ALL);
+        declare(NODE, ExternalSettings.ALL);
         declare(NODE, HttpSettings.ALL);
         declare(NODE, NodeSettings.ALL);
         declare(NODE, ProtocolSettings.ALL);

@@ -23,6 +23,7 @@ public final class SettingsCatalog {
                     new Section("TLS", TlsSettings.ALL),
                     new Section("Console and HTTP API", HttpSettings.ALL),
                     new Section("Broker groups", BrokerGroupSettings.ALL),
+                    new Section("External clients", ExternalSettings.ALL),
                     new Section("Advertised ports", AdvertisedPortSettings.ALL),
                     new Section("Topics and messages", MessagingSettings.ALL),
                     new Section("Protocol plugins", ProtocolSettings.ALL),

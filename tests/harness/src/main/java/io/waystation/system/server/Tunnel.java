@@ -1,42 +1,57 @@
-package io.waystation.console;
+package io.waystation.system.server;
 
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Forwards a local port to the console on a node's loopback address, as {@code ssh -L} does. */
-final class Tunnel implements AutoCloseable {
+/** Forwards a local port into another network namespace, as {@code ssh -L} does. Thread-safe. */
+public final class Tunnel implements AutoCloseable {
     private static final String RELAY =
-            "exec 3<>/dev/tcp/127.0.0.1/8180 || exit; cat <&0 >&3 & exec cat <&3";
+            "exec 3<>/dev/tcp/$0/$1 || exit; cat <&0 >&3 & exec cat <&3";
 
-    private final ServerSocket port = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
-    private final ProcessBuilder relay;
+    private final ServerSocket port = new ServerSocket();
+    private final Supplier<ProcessBuilder> relay;
 
     /** Opens a tunnel into the network namespace that a command prefix enters. */
-    Tunnel(List<String> commandPrefix) throws IOException {
+    public Tunnel(
+            InetSocketAddress local,
+            List<String> commandPrefix,
+            Supplier<String> host,
+            int remotePort)
+            throws IOException {
+        port.bind(local);
         relay =
-                new ProcessBuilder(
-                        Stream.concat(commandPrefix.stream(), Stream.of("bash", "-c", RELAY))
-                                .toList());
+                () ->
+                        new ProcessBuilder(
+                                Stream.concat(
+                                                commandPrefix.stream(),
+                                                Stream.of(
+                                                        "bash",
+                                                        "-c",
+                                                        RELAY,
+                                                        host.get(),
+                                                        Integer.toString(remotePort)))
+                                        .toList());
         Thread.ofPlatform().daemon().start(this::accept);
     }
 
-    String url() {
+    public String url() {
         return "http://127.0.0.1:" + port.getLocalPort();
     }
 
     private void accept() {
         try {
             while (true) {
-                Socket browser = port.accept();
-                Process node = relay.start();
-                copy(browser.getInputStream(), node.getOutputStream(), node);
-                copy(node.getInputStream(), browser.getOutputStream(), node);
+                Socket client = port.accept();
+                Process node = relay.get().start();
+                copy(client.getInputStream(), node.getOutputStream(), node);
+                copy(node.getInputStream(), client.getOutputStream(), node);
             }
         } catch (IOException ignored) {
             // The tunnel is closed.

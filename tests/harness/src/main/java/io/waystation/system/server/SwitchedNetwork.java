@@ -1,4 +1,4 @@
-package io.waystation.system.drill;
+package io.waystation.system.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -13,11 +13,11 @@ import java.util.List;
  * The bridge is on host 0, and host {@code n} is attached to the bridge port {@code portN}. Closing
  * the network kills the processes that were started in it.
  */
-final class SwitchedNetwork implements AutoCloseable {
+public final class SwitchedNetwork implements AutoCloseable {
     private final List<Process> hosts = new ArrayList<>();
     private final List<Process> started = new ArrayList<>();
 
-    SwitchedNetwork(int machines) throws Exception {
+    public SwitchedNetwork(int machines) throws Exception {
         hold(List.of("unshare", "--map-root-user", "--net"));
         run(0, "ip link add name eth0 address 02:00:00:00:00:01 type bridge");
         for (int host = 1; host <= machines; host++) {
@@ -35,19 +35,19 @@ final class SwitchedNetwork implements AutoCloseable {
         }
     }
 
-    static String address(int host) {
+    public static String address(int host) {
         return "192.0.2." + (10 + host);
     }
 
     /** Runs a shell script on a host and returns its output. The script must succeed. */
-    String run(int host, String script) throws Exception {
+    public String run(int host, String script) throws Exception {
         Process process = builder(on(host, "sh", "-ec", script)).start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertEquals(0, process.waitFor(), script + ": " + output);
         return output;
     }
 
-    Process start(int host, Path output, String... command) throws IOException {
+    public Process start(int host, Path output, String... command) throws IOException {
         // As in a local cluster, each process has its own session, and so its own share of the CPU.
         List<String> line = on(host, "setsid");
         line.addAll(List.of(command));
@@ -62,7 +62,7 @@ final class SwitchedNetwork implements AutoCloseable {
         assertEquals("ready", hosts.getLast().inputReader().readLine());
     }
 
-    private List<String> on(int host, String... command) {
+    List<String> on(int host, String... command) {
         List<String> line =
                 new ArrayList<>(
                         List.of(

@@ -1,0 +1,13 @@
+package io.waystation.nameserver;
+
+
+/** The port through which a client has reached the name server (decision 0107). */
+enum Listener {
+    INTERNAL,
+    EXTERNAL;
+
+    /** Returns a replica's address for this port's clients. */
+    String choose(String internal, String external) {
+        return this == EXTERNAL && !external.isEmpty() ? external : internal;
+    }
+}
