@@ -13,6 +13,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 
 /** Tests adding, replacing and removing jars in {@code plugins/} of a running node. */
 class PluginTest {
@@ -152,6 +153,31 @@ class PluginTest {
                 lines(trace).stream().filter(line -> line.contains(store)).skip(4).toList();
         assertEquals("+" + store + " 2.0.0", second.getFirst(), "from the start");
         assertEquals("-" + store + " 1.0.0", second.getLast(), "the installation's own again");
+    }
+
+    @Test
+    void copiesFromAnEarlierReleaseAreIgnored() throws IOException {
+        Path trace = directory.resolve("trace.txt");
+        String store = "waystation-store-lmdb";
+        InstalledTree tree =
+                InstalledTree.in(
+                        directory, List.of(plugin(store, "1.0.0", trace).writeTo(directory)));
+        plugin("shipped", "1.0.0", trace).writeTo(tree.plugins());
+        Path plugins = Files.createDirectories(directory.resolve("home/plugins"));
+        plugin(store, "0.1.0.SNAPSHOT", trace).writeTo(plugins);
+        Files.move(
+                plugin("shipped", "0.1.0.SNAPSHOT", trace).writeTo(plugins),
+                plugins.resolve("copy.jar"));
+        plugin("mine", "0.1.0", trace).writeTo(plugins);
+        try (NodeProcess node = NodeProcess.start(tree, directory.resolve("home"), "run")) {
+            Set<String> expected = Set.of("+" + store + " 1.0.0", "+shipped 1.0.0", "+mine 0.1.0");
+            node.await(
+                    "both directories",
+                    () -> lines(trace).containsAll(List.of("+shipped 1.0.0", "+mine 0.1.0")));
+            assertEquals(expected, Set.copyOf(lines(trace)));
+            node.awaitLog("copy.jar is ignored: the node uses the shipped in");
+            node.awaitLog("0.1.0.SNAPSHOT is older than the installed 1.0.0");
+        }
     }
 
     @Test

@@ -53,8 +53,10 @@ public final class Container {
     private final List<Bundle> installed = new ArrayList<>();
     private final Replacements replacements;
     private final ClientWait clientWait;
+    private final Path shippedPlugins;
 
-    private Container(Framework framework, Home home) {
+    private Container(Framework framework, Installation installation, Home home) {
+        shippedPlugins = installation.plugins();
         this.framework = framework;
         clientWait = new ClientWait(framework, new StopFiles(home));
         replacements = new Replacements(framework, clientWait);
@@ -75,6 +77,7 @@ public final class Container {
                 new Container(
                         new FrameworkFactory()
                                 .newFramework(FrameworkProperties.of(installation, home, build)),
+                        installation,
                         home);
         try {
             container.framework.init(container.errors);
@@ -206,7 +209,10 @@ public final class Container {
                 .forEach(
                         bundle ->
                                 PluginDirectory.register(
-                                        framework.getBundleContext(), bundle, replacements));
+                                        framework.getBundleContext(),
+                                        bundle,
+                                        replacements,
+                                        shippedPlugins));
         framework.adapt(FrameworkStartLevel.class).setStartLevel(StartLevels.PLUGIN_WATCH);
     }
 

@@ -10,15 +10,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.File;
+import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Map;
 
 /**
  * Handles the jars in {@code plugins/} that are not plugins, as an artifact installer for Felix
  * File Install (the plugin watcher). It passes replacements of built-in bundles to {@link
- * Replacements}. It also logs invalid jars, which the watcher would skip silently.
+ * Replacements}. It also logs invalid jars, which the watcher would skip silently, and copies of
+ * shipped plugins, which it would run beside the originals.
  *
  * <p>It is a dynamic proxy because the installer interface is in the watcher's bundle and not on
  * the launcher's class path. Only the watcher's thread calls it.
@@ -29,20 +33,23 @@ final class PluginDirectory implements InvocationHandler {
     private static final String INSTALLER = "org.apache.felix.fileinstall.ArtifactInstaller";
 
     private final Replacements replacements;
+    private final Path shipped;
 
-    private PluginDirectory(Replacements replacements) {
+    private PluginDirectory(Replacements replacements, Path shipped) {
+        this.shipped = shipped;
         this.replacements = replacements;
     }
 
     /** Registers this installer with the plugin watcher. */
-    static void register(BundleContext context, Bundle watcher, Replacements replacements) {
+    static void register(
+            BundleContext context, Bundle watcher, Replacements replacements, Path shipped) {
         try {
             Class<?> installer = watcher.loadClass(INSTALLER);
             Object proxy =
                     Proxy.newProxyInstance(
                             installer.getClassLoader(),
                             new Class<?>[] {installer},
-                            new PluginDirectory(replacements));
+                            new PluginDirectory(replacements, shipped));
             context.registerService(INSTALLER, proxy, FrameworkUtil.asDictionary(Map.of()));
         } catch (ClassNotFoundException e) {
             throw new StartException("Unsupported plugin watcher: " + e.getMessage(), e);
@@ -76,15 +83,37 @@ final class PluginDirectory implements InvocationHandler {
 
     private boolean isPlugin(File file) {
         BundleName name = BundleName.of(file.toPath());
-        return name.error() == null && !replacements.isBuiltIn(name.symbolicName());
+        return name.error() == null
+                && !replacements.isBuiltIn(name.symbolicName())
+                && !duplicatesShipped(file, name);
+    }
+
+    private boolean duplicatesShipped(File file, BundleName name) {
+        try {
+            return !Files.isSameFile(shipped, file.toPath().resolveSibling("."))
+                    && Replacements.jars(shipped).stream()
+                            .anyMatch(
+                                    jar ->
+                                            BundleName.of(jar)
+                                                    .symbolicName()
+                                                    .equals(name.symbolicName()));
+        } catch (IOException noDirectory) {
+            return false;
+        }
     }
 
     private void install(File file) {
         BundleName name = BundleName.of(file.toPath());
         if (name.error() != null) {
             LOG.error("{} is not a plugin and is ignored: {}", file, name.error());
-        } else {
+        } else if (replacements.isBuiltIn(name.symbolicName())) {
             replacements.apply(name.symbolicName(), file.toPath());
+        } else {
+            LOG.warn(
+                    "{} is ignored: the node uses the {} in {}. Delete the copy",
+                    file,
+                    name.symbolicName(),
+                    shipped);
         }
     }
 }

@@ -5,6 +5,7 @@ import io.waystation.launcher.home.Causes;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleException;
+import org.osgi.framework.Version;
 import org.osgi.framework.launch.Framework;
 import org.osgi.framework.wiring.FrameworkWiring;
 import org.slf4j.Logger;
@@ -42,6 +43,9 @@ final class Replacements {
     /** Bundles of the installation by symbolic name. */
     private final Map<String, Bundle> builtIn = new HashMap<>();
 
+    /** An older replacement, as left by an upgrade, may not know the node's formats. */
+    private final Map<Bundle, Version> shippedVersions = new HashMap<>();
+
     private final Framework framework;
     private final ClientWait clientWait;
     private final Map<Bundle, Source> sources = new HashMap<>();
@@ -69,6 +73,7 @@ final class Replacements {
      */
     void initialize(Collection<Bundle> installed, List<Path> directories) {
         installed.forEach(bundle -> builtIn.put(bundle.getSymbolicName(), bundle));
+        installed.forEach(bundle -> shippedVersions.put(bundle, bundle.getVersion()));
         for (Path directory : directories) {
             for (Path jar : jars(directory)) {
                 String name = BundleName.of(jar).symbolicName();
@@ -79,7 +84,7 @@ final class Replacements {
         }
     }
 
-    private static List<Path> jars(Path directory) {
+    static List<Path> jars(Path directory) {
         try (Stream<Path> files = Files.list(directory)) {
             return files.filter(file -> file.toString().endsWith(".jar")).toList();
         } catch (IOException e) {
@@ -102,6 +107,17 @@ final class Replacements {
                             + " bundles/ and restart the node",
                     jar,
                     symbolicName);
+            return;
+        }
+        Version version = BundleName.of(jar).version();
+        Version shipped = shippedVersions.getOrDefault(bundle, version);
+        if (version.compareTo(shipped) < 0) {
+            LOG.warn(
+                    "{} is ignored: its version {} is older than the installed {}. Delete it",
+                    jar,
+                    version,
+                    shipped);
+            remove(jar);
             return;
         }
         try {

@@ -2,6 +2,7 @@ package io.waystation.management.plugin;
 
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
+import io.waystation.spi.text.Text;
 
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
@@ -83,6 +84,14 @@ public final class InstalledPlugins {
         return Arrays.stream(container.getBundles())
                 .filter(bundle -> name.equals(bundle.getSymbolicName()))
                 .anyMatch(bundle -> file(bundle).filter(f -> f.startsWith(directory)).isEmpty());
+    }
+
+    /** Returns the reason for refusing a change of a shipped bundle. */
+    public static Text shipped(String name) {
+        return Text.of(
+                "PLUGIN_BUILT_IN",
+                "{0} is part of the installation. Upgrade the nodes to change it",
+                name);
     }
 
     /** Returns the jars in this node's directory that have the symbolic name, loaded or not. */

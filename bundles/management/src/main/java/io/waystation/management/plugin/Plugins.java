@@ -76,7 +76,7 @@ public final class Plugins {
      * @throws ManagementException INVALID if the jar is not an OSGi bundle
      */
     public PluginFile previewInstall(byte[] jar) {
-        return context.preview(INSTALL_PLUGIN, () -> PluginFile.read(jar));
+        return context.preview(INSTALL_PLUGIN, () -> requireNotShipped(PluginFile.read(jar)));
     }
 
     /**
@@ -90,7 +90,17 @@ public final class Plugins {
         context.change(
                 INSTALL_PLUGIN,
                 new Change(file.symbolicName(), "", file.version() + " sha256=" + file.sha256()),
-                () -> write(file, jar));
+                () -> write(requireNotShipped(file), jar));
+        return file;
+    }
+
+    /** The node would ignore a copy of a shipped plugin. */
+    private PluginFile requireNotShipped(PluginFile file) {
+        String name = file.symbolicName();
+        if (installed.list().stream()
+                .anyMatch(plugin -> !plugin.isRemovable() && plugin.symbolicName().equals(name))) {
+            throw new ManagementException(Reason.INVALID, InstalledPlugins.shipped(name));
+        }
         return file;
     }
 

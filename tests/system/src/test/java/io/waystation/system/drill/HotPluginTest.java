@@ -145,7 +145,7 @@ final class HotPluginTest {
     private void replaceInEachNode(String part, String qualifier) throws IOException {
         Path jar = jarIn(installation.resolve("bundles/30-waystation"), part);
         for (String node : nodes()) {
-            String line = part + " 0.1.0" + qualifier + " is used";
+            String line = part + " 999.0.0" + qualifier + " is used";
             copy(jar, qualifier, replacement(node, part));
             await().until(() -> lines(node, line) > 0);
             cluster.awaitInSync(TIMEOUT);
@@ -263,7 +263,7 @@ final class HotPluginTest {
                 manifest = new Manifest(in);
             }
             manifest.getMainAttributes()
-                    .put(new Attributes.Name("Bundle-Version"), "0.1.0" + qualifier);
+                    .put(new Attributes.Name("Bundle-Version"), "999.0.0" + qualifier);
             try (OutputStream out = Files.newOutputStream(file)) {
                 manifest.write(out);
             }

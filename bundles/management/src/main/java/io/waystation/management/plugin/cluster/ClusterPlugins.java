@@ -12,6 +12,7 @@ import io.waystation.management.Rejection;
 import io.waystation.management.connect.Requests;
 import io.waystation.management.operation.OperationLedger;
 import io.waystation.management.operation.OperationType;
+import io.waystation.management.plugin.InstalledPlugins;
 import io.waystation.management.plugin.PluginFile;
 import io.waystation.management.plugin.Plugins;
 import io.waystation.management.plugin.cluster.Rollout.Step;
@@ -128,7 +129,7 @@ public final class ClusterPlugins {
                                     + " without an upload",
                             file.symbolicName()));
         } else if (local.installed().isShipped(file.symbolicName())) {
-            obstacles.add(shipped(file.symbolicName()));
+            obstacles.add(InstalledPlugins.shipped(file.symbolicName()));
         }
         if (nodes.size() <= all.size() / 2) {
             obstacles.add(
@@ -150,13 +151,6 @@ public final class ClusterPlugins {
                 users.groups(strategies),
                 users.degraded(strategies),
                 obstacles);
-    }
-
-    static Text shipped(String name) {
-        return Text.of(
-                "PLUGIN_BUILT_IN",
-                "{0} is part of the installation. Upgrade the nodes to change it",
-                name);
     }
 
     private List<Text> levelObstacles() {
@@ -286,7 +280,7 @@ public final class ClusterPlugins {
     private void checkRemovable(PluginOverview overview, String name) {
         PluginOverview.Entry plugin = entry(overview, name);
         if (plugin.source() == PluginOverview.Source.SHIPPED) {
-            throw new ManagementException(Reason.INVALID, shipped(plugin.name()));
+            throw new ManagementException(Reason.INVALID, InstalledPlugins.shipped(plugin.name()));
         }
         List<String> groups = users.groups(plugin.strategies());
         if (!groups.isEmpty()) {

@@ -37,7 +37,7 @@ record PluginInstaller(
      */
     Text install(PluginRelease release) throws IOException {
         if (installed.isShipped(release.name())) {
-            return ClusterPlugins.shipped(release.name());
+            return InstalledPlugins.shipped(release.name());
         }
         if (journal.isFatal(release)) {
             return Text.of(
