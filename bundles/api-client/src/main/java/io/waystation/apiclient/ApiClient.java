@@ -83,6 +83,21 @@ public final class ApiClient implements AutoCloseable {
         return client.signIn(() -> Map.of("name", name, "password", password));
     }
 
+    /**
+     * Runs the readiness check of a node on this machine, without signing in.
+     *
+     * @throws ApiException with the reason, if the node is not ready or does not respond
+     */
+    public static void requireReady(String url, Path dataDirectory, Duration timeout) {
+        ApiClient client = new ApiClient(url, timeout, trustingNode(dataDirectory));
+        try {
+            JsonNode unused =
+                    client.send(HttpRequest.newBuilder(URI.create(client.url + "/health/ready")));
+        } finally {
+            client.http.shutdownNow();
+        }
+    }
+
     private static HttpClient.Builder trustingNode(Path dataDirectory) {
         return HttpClient.newBuilder().sslContext(LocalTrust.of(dataDirectory).api());
     }
@@ -228,7 +243,9 @@ public final class ApiClient implements AutoCloseable {
         try {
             JsonNode body = JSON.readTree(response.body());
             if (response.statusCode() > OK_MAX) {
-                throw new ApiException(body.path("message").asText(status), response.statusCode());
+                throw new ApiException(
+                        body.path("message").asText(body.path("reason").asText(status)),
+                        response.statusCode());
             }
             return body;
         } catch (IOException e) {

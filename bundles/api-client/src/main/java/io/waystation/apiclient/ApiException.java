@@ -20,6 +20,11 @@ public final class ApiException extends RuntimeException {
         status = 0;
     }
 
+    /** Returns whether the request contradicts the cluster's current state. */
+    public boolean isConflict() {
+        return status == HttpURLConnection.HTTP_CONFLICT;
+    }
+
     /** Returns whether the node responded, but did not accept the credentials or the session. */
     public boolean isUnauthorized() {
         return status == HttpURLConnection.HTTP_UNAUTHORIZED;

@@ -29,6 +29,7 @@ import io.waystation.launcher.cli.backup.BackupCommand;
 import io.waystation.launcher.cli.bridge.BridgeCommand;
 import io.waystation.launcher.cli.migrate.MigrateCommand;
 import io.waystation.launcher.cli.node.DrillCommand;
+import io.waystation.launcher.cli.node.HealthCommand;
 import io.waystation.launcher.cli.node.LocalClusterCommand;
 import io.waystation.launcher.cli.node.RunCommand;
 import io.waystation.launcher.cli.node.SetupCodeCommand;
@@ -73,6 +74,7 @@ import java.util.Optional;
             StartCommand.class,
             StopCommand.class,
             StatusCommand.class,
+            HealthCommand.class,
             SendCommand.class,
             ReceiveCommand.class,
             TopicCommand.class,

@@ -33,6 +33,11 @@ public final class LocalApi {
         return ApiClient.local(url(home), home.data(), user, password, timeout);
     }
 
+    /** Throws, with the reason, unless the local node passes its readiness check. */
+    public static void requireReady(Home home, Duration timeout) throws IOException {
+        ApiClient.requireReady(url(home), home.data(), timeout);
+    }
+
     private static String url(Home home) throws IOException {
         if (!NodeLock.isHeld(home.requireAccess())) {
             throw new StartException(

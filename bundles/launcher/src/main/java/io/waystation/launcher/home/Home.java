@@ -84,6 +84,11 @@ public record Home(Path root) {
         return Files.exists(inData) ? inData : KeyRing.outside(data(), CLIENT_KEYS_FILE);
     }
 
+    /** Returns the file that exists until a set-up from the environment has succeeded. */
+    public Path pendingSetup() {
+        return root.resolve("setup-pending");
+    }
+
     /** Returns the file that captures the output of a node started in the background. */
     public Path output() {
         return log().resolve("output.log");

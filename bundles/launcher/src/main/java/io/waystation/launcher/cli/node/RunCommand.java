@@ -2,6 +2,7 @@ package io.waystation.launcher.cli.node;
 
 import io.waystation.launcher.cli.GlobalOptions;
 import io.waystation.launcher.cli.SettingOptions;
+import io.waystation.launcher.cli.setup.EnvironmentSetup;
 import io.waystation.launcher.home.Home;
 import io.waystation.launcher.home.Installation;
 import io.waystation.launcher.node.Node;
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 import java.util.concurrent.Callable;
@@ -28,10 +30,20 @@ public final class RunCommand implements Callable<Integer> {
 
     @Mixin private SettingOptions settings = new SettingOptions();
 
+    @Option(
+            names = "--from-environment",
+            description =
+                    "Takes settings and the keys of 'waystation setup' from variables: node.id from"
+                        + " WAYSTATION_NODE_ID.")
+    private boolean usesEnvironment;
+
     @Override
     public Integer call() throws Exception {
         Installation installation = Installation.find();
         Home home = GlobalOptions.of(spec).home();
+        if (usesEnvironment) {
+            EnvironmentSetup.begin(installation, home);
+        }
         return Node.run(installation, home, settings.overrides(), System.out);
     }
 }

@@ -1,5 +1,6 @@
 package io.waystation.launcher.cli.setup;
 
+import io.waystation.launcher.config.SettingVariables;
 import io.waystation.launcher.config.SettingsFile;
 import io.waystation.launcher.home.ConfigurationException;
 import io.waystation.spi.settings.Setting;
@@ -8,7 +9,6 @@ import io.waystation.spi.settings.catalog.SettingsCatalog;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -84,7 +84,7 @@ record SetupAnswers(Map<String, String> values) {
             String key,
             Map<String, String> environment,
             Map<String, SettingsFile.Entry> entries) {
-        String variable = "WAYSTATION_" + name.toUpperCase(Locale.ROOT).replace('.', '_');
+        String variable = SettingVariables.nameOf(name);
         String value = environment.get(variable);
         if (value != null) {
             entries.putIfAbsent(key, new SettingsFile.Entry(key, value, variable));

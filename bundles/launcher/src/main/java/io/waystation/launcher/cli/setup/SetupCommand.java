@@ -3,6 +3,7 @@ package io.waystation.launcher.cli.setup;
 import io.waystation.launcher.cli.GlobalOptions;
 import io.waystation.launcher.config.SettingsFile;
 import io.waystation.launcher.home.ExitCode;
+import io.waystation.launcher.home.Home;
 
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +13,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -44,7 +46,9 @@ public final class SetupCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         SetupAnswers answers = SetupAnswers.of(written(), System.getenv());
-        new UnattendedSetup(GlobalOptions.of(spec).home(), timeoutSeconds).run(answers);
+        Home home = GlobalOptions.of(spec).home();
+        new UnattendedSetup(home, timeoutSeconds).run(answers);
+        Files.deleteIfExists(home.pendingSetup());
         return ExitCode.OK;
     }
 

@@ -129,16 +129,26 @@ final class UnattendedSetup {
             return;
         }
         Path code = home.data().resolve(SetupCodeCommand.FILE_NAME);
-        if (!Files.exists(code)) {
-            System.out.println("Accounts already exist; admin.password was not used.");
-            return;
-        }
         String name = answers.getOrDefault(SetupAnswers.ADMIN_NAME, "admin");
-        JsonNode unused =
-                client.post(
-                        "/set-up",
-                        Map.of("code", Files.readString(code), "name", name, "password", password));
-        System.out.println("Created the administrator " + name + ".");
+        try {
+            JsonNode unused =
+                    client.post(
+                            "/set-up",
+                            Map.of(
+                                    "code",
+                                    Files.readString(code),
+                                    "name",
+                                    name,
+                                    "password",
+                                    password));
+            System.out.println("Created the administrator " + name + ".");
+        } catch (NoSuchFileException | ApiException e) {
+            // A conflict means that another node of the cluster has created the first account.
+            if (e instanceof ApiException refusal && !refusal.isConflict()) {
+                throw refusal;
+            }
+            System.out.println("Accounts already exist; admin.password was not used.");
+        }
     }
 
     /**

@@ -1,0 +1,52 @@
+package io.waystation.launcher.cli.node;
+
+import io.waystation.launcher.cli.GlobalOptions;
+import io.waystation.launcher.cli.LocalApi;
+import io.waystation.launcher.home.ExitCode;
+import io.waystation.launcher.home.Home;
+import io.waystation.launcher.home.NodeLock;
+import io.waystation.launcher.home.StartException;
+import io.waystation.launcher.node.NodeState;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+
+/** The {@code waystation health} command. */
+@Command(
+        name = "health",
+        description = {
+            "Runs the local node's readiness check, as a container's health check.",
+            "Exits with 1 and the reason if it fails, or if a set-up from the environment is"
+                + " unfinished."
+        })
+public final class HealthCommand implements Callable<Integer> {
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+
+    @Spec private @Nullable CommandSpec spec;
+
+    @Override
+    public Integer call() throws IOException {
+        Home home = GlobalOptions.of(spec).home().requireAccess();
+        if (!NodeLock.isHeld(home)
+                || NodeState.read(home)
+                        .filter(state -> state.phase() == NodeState.Phase.READY)
+                        .isEmpty()) {
+            throw new StartException("The node is not ready; see 'waystation status'");
+        }
+        if (Files.exists(home.pendingSetup())) {
+            throw new StartException(
+                    "The set-up from the environment has not succeeded; see the node's output");
+        }
+        LocalApi.requireReady(home, TIMEOUT);
+        System.out.println("UP");
+        return ExitCode.OK;
+    }
+}
