@@ -6,18 +6,21 @@ export LC_ALL=C.UTF-8
 
 usage() {
   cat << 'END'
-Usage: installer/package.sh [OPTION]... [deb] [rpm] [tar]
+Usage: installer/package.sh [OPTION]... [deb] [rpm] [tar] [image]
 
-Writes the named packages (default: all), each with its own Java runtime and a Maven repository
-of the client libraries, and an SBOM, third-party notices and SHA256SUMS.
+Writes the named packages (default: deb, rpm and tar), each with its own Java runtime, and an SBOM,
+third-party notices and SHA256SUMS. "image" is an OCI archive and a Compose file; its base is
+downloaded from Debian. The others include a Maven repository of the client libraries.
 
   --no-build         package installer/target/waystation as it is
   --fast             light compression and no class-data archive, for development
   --version VERSION  default: the Maven version, with -SNAPSHOT replaced by ~<commit time>
   --sign KEY         sign SHA256SUMS, the .rpm and the Maven repository with this GnuPG key
+  --target-jdk DIR   take the runtime and the architecture (x86-64 or arm64) from this JDK 25 with jmods/
   --output DIR       default: installer/target
 
-JAVA_HOME selects the JDK 25, MAINTAINER the "Name <address>" in the package metadata.
+JAVA_HOME selects the JDK 25, MAINTAINER the "Name <address>" in the package metadata,
+DEBIAN_MIRROR a mirror or a sources.list file for the image.
 END
 }
 
@@ -37,7 +40,7 @@ sources=$installer/src/package
 built=$installer/target/waystation
 output=$installer/target
 maintainer=${MAINTAINER:-Waystation maintainers <maintainers@waystation.invalid>}
-build=true fast=false version='' key='' formats=()
+build=true fast=false version='' key='' target_jdk='' formats=()
 MVN=$(command -v mvn || echo "$project/mvnw")
 export MVN
 
@@ -49,7 +52,8 @@ parse_arguments() {
       --version) version=${2:?--version needs a value} && shift ;;
       --output) output=$(realpath -m "${2:?--output needs a directory}") && shift ;;
       --sign) key=${2:?--sign needs a key} && shift ;;
-      deb | rpm | tar) formats+=("$1") ;;
+      --target-jdk) target_jdk=$(realpath -m "${2:?--target-jdk needs a directory}") && shift ;;
+      deb | rpm | tar | image) formats+=("$1") ;;
       -h | --help) usage && exit ;;
       *) fail "unknown argument '$1'; see --help" 2 ;;
     esac
@@ -72,18 +76,36 @@ choose_version() {
 }
 
 find_tools() {
-  [[ $(uname -sm) == 'Linux x86_64' ]] || fail "packages can only be built on Linux x86-64"
+  [[ $(uname -s) == Linux ]] || fail "packages can only be built on Linux"
   require jq jq
   require unzip unzip
   require zip zip
   [[ ${formats[*]} != *deb* ]] || require dpkg-deb dpkg
   [[ ${formats[*]} != *rpm* ]] || require rpmbuild rpm
+  [[ ${formats[*]} != *image* ]] || require mmdebstrap mmdebstrap
   for jdk in "${JAVA_HOME:-}" /usr/lib/jvm/* /usr/lib64/jvm/* /opt/java/*; do
     if [[ -x $jdk/bin/jlink ]] && grep -qs '^JAVA_VERSION="25[."]' "$jdk/release"; then
       return
     fi
   done
   fail "no JDK 25 found; set JAVA_HOME to one"
+}
+
+# Sets machine and architecture, which are the kernel's and Debian's names for the target.
+choose_target() {
+  local release=${target_jdk:-$jdk}/release
+  grep -qs '^JAVA_VERSION="25[."]' "$release" || fail "$target_jdk is not a JDK 25" 2
+  [[ -z $target_jdk || -f $target_jdk/jmods/java.base.jmod ]] ||
+    fail "$target_jdk has no jmods/; some vendors offer them as a separate download" 2
+  if ! grep -q '^OS_NAME="Linux"' "$release" || grep -q '^LIBC="musl"' "$release"; then
+    fail "${release%/*} is not a JDK for Linux with glibc" 2
+  fi
+  machine=$(sed -n 's/^OS_ARCH="\(.*\)"/\1/p' "$release")
+  case $machine in
+    x86_64 | amd64) machine=x86_64 architecture=amd64 ;;
+    aarch64) architecture=arm64 ;;
+    *) fail "the JDK is for '$machine', but Waystation runs on x86-64 and arm64" 2 ;;
+  esac
 }
 
 # sign FILE: writes FILE.asc; with -, signs standard input.
@@ -113,7 +135,8 @@ stage_tree() {
   # Such a node may also have written its cluster secret to etc/.
   rm -r "${tree:?}/etc"
   cp -r "$project/appliance-config/etc" "$tree/etc"
-  cp -r "$project/docs/." "$project/appliance-config/monitoring" "$tree/docs"
+  "$sources/manual.sh" "$project" "$tree/docs"
+  cp -r "$project/appliance-config/monitoring" "$tree/docs"
   echo "$version" > "$tree/VERSION"
 }
 
@@ -158,8 +181,22 @@ link_runtime() {
   modules+=,jdk.management,jdk.management.agent,jdk.management.jfr,jdk.jcmd,jdk.jdwp.agent
   modules+=,jdk.charsets,jdk.localedata
   "$jdk/bin/jlink" --add-modules "$modules" --include-locales=en,zh --no-header-files --no-man-pages \
-    --output "$tree/runtime" > "$work/jlink.log" || fail "jlink failed: $(cat "$work/jlink.log")"
+    ${target_jdk:+--module-path "$target_jdk/jmods"} --output "$tree/runtime" > "$work/jlink.log" ||
+    fail "jlink failed: $(cat "$work/jlink.log")"
   find "$tree/runtime" -name '*.so' -exec chmod 644 {} +
+}
+
+# A distribution's JDK needs a newer glibc than a vendor's, and links libraries that the latter includes.
+find_dependencies() {
+  local lib=$tree/runtime/lib glibc
+  glibc=$({ echo 2.28 && LC_ALL=C grep -rahoP --exclude=modules 'GLIBC_\K2\.\d+' "$lib" "$tree/runtime/bin"; } | sort -V | tail -n 1)
+  deb_depends="libc6 (>= $glibc)" rpm_requires="glibc >= $glibc"
+  if grep -qF libstdc++.so.6 "$lib/server/libjvm.so"; then
+    deb_depends+=', libstdc++6' rpm_requires+=', libstdc++.so.6()(64bit)'
+  fi
+  if grep -qF libz.so.1 "$lib/libzip.so"; then
+    deb_depends+=', zlib1g' rpm_requires+=', libz.so.1()(64bit)'
+  fi
 }
 
 # The JVM ignores a class-data archive if a jar's time differs, so the times are fixed first.
@@ -188,11 +225,11 @@ stage_system() {
   install -D -m 644 -t "$root/etc/waystation" "$tree"/etc/{jvm.options,logback.xml}
   install -D -m 644 -t "$share/applications" "$linux/waystation.desktop"
   gzip -9n < "$linux/waystation.1" > "$share/man/man1/waystation.1.gz"
-  "$tree/bin/waystation" completion | sed '1{/^#!/d}' > "$share/bash-completion/completions/waystation"
+  JAVA_HOME=$jdk "$built/bin/waystation" completion | sed '1{/^#!/d}' > "$share/bash-completion/completions/waystation"
 }
 
 package_deb() {
-  local root=$work/deb file=waystation_${version}_amd64.deb compression=(-Zxz -z6)
+  local root=$work/deb file=waystation_${version}_$architecture.deb compression=(-Zxz -z6)
   ! $fast || compression=(-Zgzip -z1)
   stage_system "$root"
   install -D -m 644 -t "$root/lib/systemd/system" "$sources/linux/waystation.service"
@@ -206,6 +243,8 @@ package_deb() {
     cd "$root"
     cat "$sources/deb/control" - > DEBIAN/control << END
 Version: $version
+Architecture: $architecture
+Depends: $deb_depends, passwd, util-linux (>= 2.33)
 Maintainer: $maintainer
 Installed-Size: $(du -sk . | cut -f1)
 END
@@ -224,7 +263,8 @@ package_rpm() {
   normalize "$root"
   rpmbuild -bb --quiet --define "_topdir $work/rpmbuild" --define "_rpmdir $results" \
     --define "_dbpath $work/rpmdb" --define "_binary_payload $payload" --define "staged $root" \
-    --define "package_version $version" --define "packager $maintainer" "$sources/rpm/waystation.spec"
+    --define "package_version $version" --define "packager $maintainer" --target "$machine-linux" \
+    --define "runtime_requires $rpm_requires" "$sources/rpm/waystation.spec" > /dev/null
   [[ -z $key ]] || rpmsign --addsign --define "__gpg $(command -v gpg)" --define "_gpg_name $key" "$results"/*.rpm > /dev/null
 }
 
@@ -235,7 +275,13 @@ package_tar() {
   # The node's class-data archive is omitted, because gzip compresses it poorly.
   tar -C "$work" -c --sort=name --owner=0 --group=0 --numeric-owner --exclude="waystation-$version/lib/classes.jsa" \
     "waystation-$version" |
-    gzip -n "-$level" > "$results/waystation-$version-linux-x86_64.tar.gz"
+    gzip -n "-$level" > "$results/waystation-$version-linux-$machine.tar.gz"
+}
+
+package_image() {
+  local level=6
+  ! $fast || level=1
+  "$sources/image.sh" "$tree" "$work/image" "$architecture" "$level" "$results"
 }
 
 publish() {
@@ -257,6 +303,7 @@ publish() {
 parse_arguments "$@"
 choose_version
 find_tools
+choose_target
 [[ -z $key ]] || check_key
 ! $build || (cd "$project" && "$MVN" -B -ntp -q clean package -DskipTests -pl installer -am)
 
@@ -270,10 +317,14 @@ stage_tree
 $fast || store_large_jars
 link_duplicates
 link_runtime
+find_dependencies
 "$sources/inventory.sh" "$project" "$tree" "$work/inventory"
-"$sources/repository.sh" "$project" "$tree" "$work/repository" "$jdk"
-[[ -z $key ]] || sign_repository
-$fast || archive_classes
+if [[ ${formats[*]} != image ]]; then
+  "$sources/repository.sh" "$project" "$tree" "$work/repository" "$jdk"
+  [[ -z $key ]] || sign_repository
+fi
+# Only the target's JVM can write its archive, and it may not run here.
+$fast || [[ -n $target_jdk ]] || archive_classes
 for format in "${formats[@]}"; do
   "package_$format"
 done

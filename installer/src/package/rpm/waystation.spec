@@ -5,17 +5,17 @@
 %global _buildhost localhost
 %global _binary_filedigest_algorithm 8
 %global use_source_date_epoch_as_buildtime 1
-%global _rpmfilename waystation-%{package_version}-1.x86_64.rpm
+%global _rpmfilename waystation-%{package_version}-1.%{_target_cpu}.rpm
 
 Name: waystation
 Version: %{package_version}
 Release: 1
 Summary: Highly available message queue for RocketMQ and JMS applications
 License: Apache-2.0
-ExclusiveArch: x86_64
+ExclusiveArch: x86_64 aarch64
 # The runtime's libraries are private, and its desktop libraries (X11, ALSA) are never loaded.
 AutoReqProv: no
-Requires: glibc >= 2.28, util-linux >= 2.32, coreutils, grep
+Requires: %{runtime_requires}, util-linux >= 2.32, coreutils, grep
 Requires(post): /usr/sbin/useradd, util-linux, coreutils
 
 %description

@@ -2,6 +2,7 @@ package io.waystation.system.docs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.system.server.Locations;
 
@@ -12,6 +13,7 @@ import org.commonmark.node.Link;
 import org.commonmark.parser.Parser;
 import org.commonmark.renderer.text.TextContentRenderer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
 import java.net.URI;
@@ -31,7 +33,27 @@ final class DocumentationLinksTest {
         List<Path> pages = new ArrayList<>(markdownIn(ROOT, 1));
         pages.addAll(markdownIn(ROOT.resolve("docs"), 3));
         pages.addAll(markdownIn(ROOT.resolve("tests"), 1));
+        assertLinksResolve(pages);
+    }
 
+    @Test
+    void theInstalledManualLinksOnlyToInstalledFiles(@TempDir Path tree) throws Exception {
+        Path docs = tree.resolve("docs");
+        Path script = ROOT.resolve("installer/src/package/manual.sh");
+        assertEquals(
+                0,
+                new ProcessBuilder(script.toString(), ROOT.toString(), docs.toString())
+                        .start()
+                        .waitFor());
+
+        assertLinksResolve(markdownIn(docs, 3));
+        assertTrue(
+                Files.readString(docs.resolve("README.md"))
+                        .contains(
+                                "[decisions](decisions), building and testing (`tests/README.md`"));
+    }
+
+    private static void assertLinksResolve(List<Path> pages) throws IOException {
         List<String> broken = new ArrayList<>();
         for (Path page : pages) {
             for (URI link : new Outline(page).links) {

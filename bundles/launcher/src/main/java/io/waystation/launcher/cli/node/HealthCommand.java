@@ -25,7 +25,7 @@ import java.util.concurrent.Callable;
         description = {
             "Runs the local node's readiness check, as a container's health check.",
             "Exits with 1 and the reason if it fails, or if a set-up from the environment is"
-                + " unfinished."
+                    + " unfinished."
         })
 public final class HealthCommand implements Callable<Integer> {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);

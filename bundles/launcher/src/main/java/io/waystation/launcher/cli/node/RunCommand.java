@@ -34,7 +34,7 @@ public final class RunCommand implements Callable<Integer> {
             names = "--from-environment",
             description =
                     "Takes settings and the keys of 'waystation setup' from variables: node.id from"
-                        + " WAYSTATION_NODE_ID.")
+                            + " WAYSTATION_NODE_ID.")
     private boolean usesEnvironment;
 
     @Override
