@@ -17,13 +17,9 @@ import java.nio.file.Path;
 final class Arm64Test {
     private static final String NAME_SERVER = "localhost:9876";
 
-    /** QEMU cannot map the default 64 GiB. The other variables shorten the emulated start. */
+    /** QEMU cannot map the default 64 GiB. */
     private static final String[] VARIABLES = {
-        "WAYSTATION_STORE_STATE_BYTES_MAX=1GB",
-        "WAYSTATION_NODE_ROLES=nameserver,broker",
-        "WAYSTATION_API_ENABLED=false",
-        "WAYSTATION_JVM_OPTIONS=-XX:TieredStopAtLevel=1",
-        "QEMU_CPU=cortex-a72"
+        "WAYSTATION_STORE_STATE_BYTES_MAX=1GB", "QEMU_CPU=cortex-a72"
     };
 
     @Test
@@ -70,6 +66,7 @@ final class Arm64Test {
             node.kill();
 
             node = start(host, arm);
+            node.awaitHealthy();
             ImageHost.send(NAME_SERVER, "before a stop");
             ImageHost.assertStored(NAME_SERVER, "x86-64", "before a kill", "before a stop");
             node.stopCleanly();
