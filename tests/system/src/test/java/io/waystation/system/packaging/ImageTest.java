@@ -96,6 +96,36 @@ final class ImageTest {
     }
 
     @Test
+    void variablesFoundAndJoinACluster() throws Exception {
+        Image image = Image.current();
+        try (ImageHost host = new ImageHost("join", "a", "b")) {
+            ImageContainer first =
+                    host.start(
+                            image,
+                            "a",
+                            ADMINISTRATOR,
+                            "WAYSTATION_NODE_ID=a",
+                            "WAYSTATION_ADVERTISED_ADDRESS=a",
+                            "WAYSTATION_BROKER_STRATEGY=sync");
+            first.awaitHealthy();
+            String[] joining = {
+                "WAYSTATION_NODE_ID=b",
+                "WAYSTATION_ADVERTISED_ADDRESS=b",
+                "WAYSTATION_JOIN_TOKEN=" + first.exec("waystation join-token create 2> /dev/null")
+            };
+            ImageContainer second = host.start(image, "b", joining);
+            second.awaitHealthy();
+            second.stopCleanly();
+
+            second = host.start(image, "b", joining);
+            second.awaitHealthy();
+            assertContains("already belongs to a cluster", second.output());
+            first.exec("waystation send greetings hello");
+            assertEquals("hello", second.exec("waystation receive greetings"));
+        }
+    }
+
+    @Test
     void theComposedClusterSurvivesALostVolumeAndAReplacedImage() throws Exception {
         Image image = Image.current();
         Image next = Image.next();

@@ -26,7 +26,7 @@ record SetupAnswers(Map<String, String> values) {
     static final String JOIN_TOKEN = "join.token";
 
     /** The name of the join token in the API, and its key in earlier releases. */
-    private static final String INVITATION = "invitation";
+    static final String INVITATION = "invitation";
 
     /** Maps each setup key that configures the node to the name of its field in the API request. */
     private static final Map<String, String> FIELDS =

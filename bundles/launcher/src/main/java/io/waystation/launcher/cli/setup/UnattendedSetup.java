@@ -89,7 +89,7 @@ final class UnattendedSetup {
                 throw new StartException(
                         "The node has returned to its previous settings: " + failure);
             }
-            if (request.containsKey(SetupAnswers.JOIN_TOKEN)) {
+            if (request.containsKey(SetupAnswers.INVITATION)) {
                 awaitCluster(client);
             }
         }
@@ -111,7 +111,7 @@ final class UnattendedSetup {
                                                 .asText()
                                                 .equals(field.getValue()));
         if (matches && !current.path("standalone").asBoolean()) {
-            if (request.containsKey(SetupAnswers.JOIN_TOKEN)) {
+            if (request.containsKey(SetupAnswers.INVITATION)) {
                 System.out.println(
                         "The node already belongs to a cluster; the join token was not used.");
             }
