@@ -13,8 +13,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * A FIFO send queue for a topic, or for one message queue if order matters. At most {@code window}
- * requests are in flight; messages that arrive in the meantime are batched. Thread-safe.
+ * A FIFO send queue for a topic, or for one message queue if order matters. A {@link SendWindow}
+ * limits the requests in flight; messages that arrive in the meantime are batched. Thread-safe.
  */
 @SuppressWarnings("FutureReturnValueIgnored")
 final class Lane {
@@ -30,7 +30,7 @@ final class Lane {
     /** The target queue, or null if any queue of the topic may be used. */
     final @Nullable MessageQueue queue;
 
-    private final int window;
+    private final SendWindow window;
     private final ProducerOptions options;
     private final ScheduledExecutorService timer;
     private final Consumer<SendBatch> dispatch;
@@ -45,7 +45,7 @@ final class Lane {
     Lane(
             String topic,
             @Nullable MessageQueue queue,
-            int window,
+            SendWindow window,
             ProducerOptions options,
             ScheduledExecutorService timer,
             Consumer<SendBatch> dispatch) {
@@ -77,8 +77,10 @@ final class Lane {
 
     private synchronized @Nullable SendBatch next() {
         PendingSend first = queued.peek();
+        boolean isFull =
+                queuedBytes >= options.batchBytes() || queued.size() >= options.batchMessages();
         if (first == null
-                || inFlight.size() >= window
+                || inFlight.size() >= window.limit(isFull)
                 || shouldAwaitMoreMessages(first)
                 || shouldLinger()) {
             return null;
@@ -100,7 +102,7 @@ final class Lane {
         }
         queuedBytes -= bytes;
         oldestNs = System.nanoTime();
-        SendBatch batch = new SendBatch(this, sends);
+        SendBatch batch = new SendBatch(this, sends, isFull);
         inFlight.add(batch);
         messagesInFlight += batch.size;
         return batch;
@@ -165,6 +167,7 @@ final class Lane {
      */
     void finished(SendBatch batch) {
         synchronized (this) {
+            window.finished(inFlight.size(), batch.isFull, System.nanoTime() - batch.createdNs);
             removeInFlight(batch);
         }
         dispatchReady();

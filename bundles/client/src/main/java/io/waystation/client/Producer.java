@@ -31,6 +31,9 @@ public final class Producer implements AutoCloseable {
      */
     private static final int BATCHES_IN_FLIGHT_MAX = 4;
 
+    /** The same for full batches; see {@link SendWindow}. */
+    private static final int FULL_BATCHES_IN_FLIGHT_MAX = 16;
+
     /** The maximum number of unbatched messages in flight per topic. */
     private static final int UNBATCHED_IN_FLIGHT_MAX = 256;
 
@@ -136,8 +139,8 @@ public final class Producer implements AutoCloseable {
         String key = send.message.orderingKey();
         if (key == null) {
             boolean unbatched = send.unbatched;
-            int window = unbatched ? UNBATCHED_IN_FLIGHT_MAX : BATCHES_IN_FLIGHT_MAX;
-            return lane(unbatched ? "alone " + topic : topic, topic, null, window);
+
+            return lane(unbatched ? "alone " + topic : topic, topic, null, unbatched);
         }
         TopicRoute route = core.routes().cached(topic);
         if (route == null) {
@@ -148,10 +151,10 @@ public final class Producer implements AutoCloseable {
             throw route.notWritable();
         }
         MessageQueue queue = queues.get(Math.floorMod(key.hashCode(), queues.size()));
-        return lane(queue, topic, queue, 1);
+        return lane(queue, topic, queue, false);
     }
 
-    private Lane lane(Object name, String topic, @Nullable MessageQueue queue, int window) {
+    private Lane lane(Object name, String topic, @Nullable MessageQueue queue, boolean unbatched) {
         Lane existing = lanes.get(name);
         return existing != null
                 ? existing
@@ -159,7 +162,24 @@ public final class Producer implements AutoCloseable {
                         name,
                         absent ->
                                 new Lane(
-                                        topic, queue, window, options, core.timer(), sender::send));
+                                        topic,
+                                        queue,
+                                        window(queue != null, unbatched),
+                                        options,
+                                        core.timer(),
+                                        sender::send));
+    }
+
+    private SendWindow window(boolean ordered, boolean unbatched) {
+        if (ordered) {
+            return SendWindow.fixed(1);
+        }
+        return unbatched
+                ? SendWindow.fixed(UNBATCHED_IN_FLIGHT_MAX)
+                : SendWindow.growing(
+                        BATCHES_IN_FLIGHT_MAX,
+                        FULL_BATCHES_IN_FLIGHT_MAX,
+                        Math.min(options.attemptTimeoutMs(), options.timeoutMs()));
     }
 
     private void acquireBuffer(PendingSend send) {

@@ -21,6 +21,11 @@ final class SendBatch {
     /** The initial number of messages, including any that have since expired. */
     final int size;
 
+    /** Whether the batch has reached its limit of bytes or messages. */
+    final boolean isFull;
+
+    final long createdNs = System.nanoTime();
+
     int attempts;
 
     /**
@@ -29,7 +34,8 @@ final class SendBatch {
      */
     @Nullable String failedBroker;
 
-    SendBatch(Lane lane, List<PendingSend> sends) {
+    SendBatch(Lane lane, List<PendingSend> sends, boolean isFull) {
+        this.isFull = isFull;
         this.lane = lane;
         this.sends = sends;
         size = sends.size();
