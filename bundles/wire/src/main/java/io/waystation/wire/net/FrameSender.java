@@ -18,11 +18,14 @@ import java.util.function.BooleanSupplier;
 
 /**
  * The outbound half of a {@link Connection}. It writes commands in batches on the I/O thread, or a
- * single one on its sender's thread. Unless stated otherwise, methods run on the I/O thread.
+ * few small ones on their sender's thread. Unless stated otherwise, methods run on the I/O thread.
  */
 final class FrameSender {
     private static final Logger LOG = LoggerFactory.getLogger(RemotingChannel.class);
     private static final int USUAL_HEADER_BYTES = 512;
+
+    /** More commands are left to the I/O thread, so that their sender can start its next batch. */
+    private static final int DIRECT_COMMANDS_MAX = 16;
 
     private final Connection connection;
     private final Channel channel;
@@ -85,54 +88,69 @@ final class FrameSender {
     }
 
     /**
-     * Writes a command from the outbox on its sender's thread, if it is small and the connection is
-     * otherwise idle. Thread-safe.
+     * Writes the outbox's commands on their sender's thread, if they are few, small and all for
+     * this connection, and it is otherwise idle. Thread-safe.
      *
-     * @param claim removes the command from the outbox, unless another has been added meanwhile
-     * @return false if the command is still in the outbox
+     * @param claim empties the outbox, unless another command has been added meanwhile
+     * @return false if the commands are still in the outbox
      */
-    boolean writeDirectly(Outgoing outgoing, BooleanSupplier claim) {
+    boolean writeDirectly(Outgoing newest, BooleanSupplier claim) {
         DirectWriter direct = batch.directWriter();
-        if (!suitsDirectWrite(outgoing) || !direct.tryBegin()) {
+        if (!permitsDirectWrites() || !suitDirectWrite(newest) || !direct.tryBegin()) {
             return false;
         }
         try {
             boolean isClaimed = claim.getAsBoolean();
-            if (isClaimed) {
-                writeDirectly(direct, outgoing.command, outgoing.call);
+            if (isClaimed && !direct.write(encodeAll(newest))) {
+                flushAfter(batch::takeOverSocket);
             }
             return isClaimed;
+        } catch (IOException e) {
+            connection.onLoop(() -> channel.pipeline().fireExceptionCaught(e));
+            return true;
         } finally {
             direct.end();
         }
     }
 
-    private void writeDirectly(
-            DirectWriter direct, RemotingCommand command, @Nullable PendingCall call) {
+    private ByteBuf encodeAll(Outgoing newest) {
+        ByteBuf frames = Unpooled.buffer(USUAL_HEADER_BYTES + newest.command.bodyLength());
+        for (Outgoing each = Outgoing.oldestFirst(newest); each != null; each = each.next) {
+            encode(each.command, each.call, frames);
+        }
+        return frames;
+    }
+
+    private void encode(RemotingCommand command, @Nullable PendingCall call, ByteBuf frames) {
         connection.flow().addResponseBytes(-command.bodyLength());
         register(command, call);
-        ByteBuf frame = Unpooled.buffer(USUAL_HEADER_BYTES + command.bodyLength());
         try {
-            FrameCodec.encode(command, frame);
+            FrameCodec.encode(command, frames);
             command.release();
-            if (!direct.write(frame)) {
-                flushAfter(batch::takeOverSocket);
-            }
         } catch (IllegalArgumentException e) {
             flushAfter(() -> refuseOversized(command, call, e));
-        } catch (IOException e) {
-            connection.onLoop(() -> channel.pipeline().fireExceptionCaught(e));
         }
     }
 
-    private boolean suitsDirectWrite(Outgoing outgoing) {
+    private boolean permitsDirectWrites() {
         return DirectWriter.IS_SAFE
                 && isPlaintext
                 && options.tlsMode() != TlsMode.ENFORCING
-                && !loop.inEventLoop()
-                && outgoing.command.bodyLength() <= WriteBatch.COPIED_BODY_BYTES_MAX
-                // Concurrent calls gain more from sharing a write.
-                && (outgoing.call == null || calls.hasSingleCall());
+                && !loop.inEventLoop();
+    }
+
+    private boolean suitDirectWrite(Outgoing newest) {
+        int count = 0;
+        for (Outgoing each = newest; each != null; each = each.next) {
+            if (++count > DIRECT_COMMANDS_MAX
+                    || each.sender != this
+                    || each.command.bodyLength() > WriteBatch.COPIED_BODY_BYTES_MAX
+                    // Concurrent calls gain more from sharing a write.
+                    || (each.call != null && !calls.hasSingleCall())) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private void flushAfter(Runnable task) {

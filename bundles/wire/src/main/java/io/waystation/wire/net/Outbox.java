@@ -16,8 +16,8 @@ import java.util.concurrent.atomic.AtomicReference;
  * responses to a group commit therefore cost one wake-up and one write per connection. The queue's
  * size is bounded by the number of pending requests and calls in flight.
  *
- * <p>A single command that has nothing to be batched with is instead written by its sender, if the
- * connection permits; see {@link DirectWriter}.
+ * <p>A single call, or the few responses of a small group commit to one connection, are instead
+ * written by their sender, if the connection permits; see {@link DirectWriter}.
  */
 final class Outbox {
 
@@ -85,12 +85,11 @@ final class Outbox {
     }
 
     private void writeOrWake() {
-        Outgoing only = newest.get();
+        Outgoing last = newest.get();
         boolean isWritten =
-                only != null
-                        && only.next == null
+                last != null
                         && !isDraining
-                        && only.sender.writeDirectly(only, () -> newest.compareAndSet(only, null));
+                        && last.sender.writeDirectly(last, () -> newest.compareAndSet(last, null));
         if (!isWritten) {
             wake();
         }
@@ -109,7 +108,7 @@ final class Outbox {
 
     private void drain() {
         isDraining = true;
-        Outgoing outgoing = oldestFirst(newest.getAndSet(null));
+        Outgoing outgoing = Outgoing.oldestFirst(newest.getAndSet(null));
         for (; outgoing != null; outgoing = outgoing.next) {
             if (outgoing.sender.writeQueued(outgoing)) {
                 touched.add(outgoing.sender);
@@ -120,17 +119,5 @@ final class Outbox {
         }
         touched.clear();
         isDraining = false;
-    }
-
-    private static @Nullable Outgoing oldestFirst(@Nullable Outgoing newest) {
-        Outgoing oldest = null;
-        Outgoing rest = newest;
-        while (rest != null) {
-            Outgoing next = rest.next;
-            rest.next = oldest;
-            oldest = rest;
-            rest = next;
-        }
-        return oldest;
     }
 }

@@ -24,4 +24,17 @@ final class Outgoing {
         this.command = command;
         this.call = call;
     }
+
+    /** Reverses a list that the caller has taken from the outbox, and returns its new head. */
+    static @Nullable Outgoing oldestFirst(@Nullable Outgoing newest) {
+        Outgoing oldest = null;
+        Outgoing rest = newest;
+        while (rest != null) {
+            Outgoing next = rest.next;
+            rest.next = oldest;
+            oldest = rest;
+            rest = next;
+        }
+        return oldest;
+    }
 }
