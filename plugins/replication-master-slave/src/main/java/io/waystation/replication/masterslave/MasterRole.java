@@ -9,6 +9,7 @@ import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.EntryKind;
 import io.waystation.spi.log.FrameKind;
@@ -258,6 +259,24 @@ final class MasterRole implements Role {
                 }
             }
         }
+    }
+
+    @Override
+    public boolean isIdle() {
+        return isActive
+                && committedIndex == log.lastIndex()
+                && !inSync.isChanging()
+                && !late.isYielding()
+                && !wasFenced
+                // Before level 4, a slave may end its session after 500 ms without a heartbeat.
+                && context.environment().features().isEnabled(FeatureLevel.V4)
+                && followers.values().stream().allMatch(this::needsNothing);
+    }
+
+    private boolean needsNothing(Follower follower) {
+        return inSync.contains(follower.node())
+                ? follower.isFollowing() && follower.durableIndex() == committedIndex
+                : !follower.isFollowing();
     }
 
     @Override

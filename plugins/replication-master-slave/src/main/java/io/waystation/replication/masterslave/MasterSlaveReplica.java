@@ -4,7 +4,6 @@ import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.env.SerialExecutor.Scheduled;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.mastership.GroupDecision;
 import io.waystation.spi.mastership.LogEnd;
@@ -17,7 +16,6 @@ import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -29,11 +27,11 @@ import java.util.concurrent.atomic.AtomicReference;
  * periodic tick also checks those fields, so no event is lost when the executor's queue is full.
  */
 final class MasterSlaveReplica implements Replica {
-    static final long TICK_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final ReplicaContext context;
     private final AckMode defaultAckMode;
     private final LocalLog log;
+    private final Ticker ticker;
     private final LosslessElectionTracker succession;
     private final Set<NodeId> disconnectedNodes = new TreeSet<>();
     private final AtomicReference<@Nullable GroupDecision> pendingDecision =
@@ -41,7 +39,7 @@ final class MasterSlaveReplica implements Replica {
     private final AtomicBoolean isDurablePending = new AtomicBoolean();
     private @Nullable GroupDecision decision;
     private @Nullable Role role;
-    private @Nullable Scheduled nextTick;
+
     private boolean isClosed;
 
     MasterSlaveReplica(ReplicaContext context, AckMode defaultAckMode) {
@@ -53,6 +51,7 @@ final class MasterSlaveReplica implements Replica {
                         context.log(),
                         this::postDurable,
                         () -> context.ports().mastership().setVerified(true));
+        this.ticker = new Ticker(context.executor(), this::tick, this::isIdle);
     }
 
     @Override
@@ -60,12 +59,16 @@ final class MasterSlaveReplica implements Replica {
         log.ensureInitialFsync();
         context.ports().mastership().setVerified(false);
         context.ports().mastership().join(LogEnd.of(log.bounds()), this::postDecision);
-        nextTick = context.executor().schedule(TICK_NS, this::tick);
+        ticker.start();
     }
 
     @Override
     public void propose(Term term, BatchRecord record) {
-        master(term).propose(term, record);
+        try {
+            master(term).propose(term, record);
+        } finally {
+            ticker.onEvent();
+        }
     }
 
     @Override
@@ -112,17 +115,18 @@ final class MasterSlaveReplica implements Replica {
     public void close() {
         isClosed = true;
         context.ports().mastership().leave();
-        if (nextTick != null) {
-            nextTick.cancel();
-        }
+        ticker.stop();
         if (role != null) {
             role.leave();
             role = null;
         }
     }
 
+    private boolean isIdle() {
+        return role != null && role.isIdle();
+    }
+
     private void tick() {
-        nextTick = context.executor().schedule(TICK_NS, this::tick);
         run(
                 () -> {
                     log.ensureInitialFsync();
@@ -229,6 +233,8 @@ final class MasterSlaveReplica implements Replica {
             }
             close();
             context.listener().onFailure(e);
+        } finally {
+            ticker.onEvent();
         }
     }
 }

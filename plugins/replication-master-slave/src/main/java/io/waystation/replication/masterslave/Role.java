@@ -14,8 +14,11 @@ interface Role {
     /** Called when the durable index of this replica's log has advanced. */
     void onDurable();
 
-    /** Called every {@link MasterSlaveReplica#TICK_NS} nanoseconds. */
+    /** Called periodically; see {@link Ticker}. */
     void tick();
+
+    /** Returns whether nothing is urgent until the next write, message or decision. */
+    boolean isIdle();
 
     /** Ends this role. It must have no further effects afterwards. */
     void leave();

@@ -150,6 +150,11 @@ final class SlaveRole implements Role {
     }
 
     @Override
+    public boolean isIdle() {
+        return state == State.FOLLOWING && timeoutNs == STREAM_TIMEOUT_NS && received.isEmpty();
+    }
+
+    @Override
     public void leave() {
         state = State.ENDED;
     }

@@ -20,6 +20,9 @@ import io.waystation.replication.masterslave.Message.Rebuild;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.cluster.ClusterFeatures;
+import io.waystation.spi.cluster.ClusterId;
+import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.mastership.Reach;
 import io.waystation.spi.replication.GroupOptions;
 import io.waystation.spi.replication.GroupOptions.BelowMinimum;
@@ -79,6 +82,48 @@ class MasterTest {
         master.advanceMs(1_100);
         master.receive(B, new Hello(TERM_3, 9, 2, 100, TERM_3));
         assertEquals(new Probe(TERM_3, 9, 100, TERM_3), master.sent.getLast());
+    }
+
+    @Test
+    void anIdleMasterSendsFewHeartbeatsOnceEverySlaveToleratesThat() {
+        ReplicaFixture master = quietMaster();
+        master.advanceMs(9_000);
+        assertEquals(2 * 3, master.sent.size());
+
+        master.environment.setFeatures(
+                ClusterFeatures.fixed(FeatureLevel.V3, new ClusterId("test")));
+        master.advanceMs(1_000);
+        master.sent.clear();
+        master.advanceMs(9_000);
+        assertEquals(2 * 60, master.sent.size());
+    }
+
+    @Test
+    void aQuietMasterReportsItsNextCommitPromptly() {
+        ReplicaFixture master = quietMaster();
+        master.propose(TERM_3);
+        master.acknowledge(B, TERM_3);
+        master.acknowledge(C, TERM_3);
+        master.advanceMs(50);
+        assertEquals(4, ((Message.Append) master.sent.getLast()).committedIndex());
+    }
+
+    @Test
+    void aQuietMasterRemovesASilentSlaveNeitherEarlyNorLate() {
+        ReplicaFixture master = quietMaster();
+        master.propose(TERM_3);
+        master.acknowledge(B, TERM_3);
+        master.advanceMs(DEGRADE.inSyncLagMs());
+        assertEquals(List.of(), master.drainEvents());
+        master.advanceMs(50);
+        assertEquals(List.of("asks for [a, b]"), master.drainEvents());
+    }
+
+    private static ReplicaFixture quietMaster() {
+        ReplicaFixture master = activeMaster(new SyncStrategy(), DEGRADE);
+        master.advanceMs(5_200);
+        master.sent.clear();
+        return master;
     }
 
     @Test

@@ -64,11 +64,12 @@ final class ReplicaFixture implements Mastership, ReplicaListener {
     final Set<NodeId> slow = new HashSet<>();
     final MessageLog log;
     final Replica replica;
+    final SimulatedEnvironment environment;
     boolean hasRoomInQuarantine = true;
     boolean holdsLease = true;
     Reach positionLimit = Reach.ANY;
     private final EventLoop loop = new EventLoop();
-    private final SimulatedEnvironment environment;
+
     private final SimulatedClock clock = new SimulatedClock(loop);
     private final BatchBuilder builder = new BatchBuilder(1024);
     private Consumer<GroupDecision> decisions = decision -> {};
