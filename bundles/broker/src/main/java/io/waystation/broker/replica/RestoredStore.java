@@ -70,7 +70,7 @@ public final class RestoredStore {
             LOG.info(
                     "Group {} is restored and continues at position {}",
                     group,
-                    store.status().appliedPosition());
+                    store.appliedPosition());
             return true;
         } catch (IOException e) {
             throw cannotReplay(directory, e);

@@ -77,6 +77,11 @@ final class ControllerLeader {
     private final Map<GroupName, Long> handOverRequestedNs = new HashMap<>();
     private ControllerState state;
 
+    /** The state that the last complete tick saw, and the number of its heartbeat interval. */
+    private @Nullable ControllerState checkedState;
+
+    private long checkedInterval;
+
     ControllerLeader(
             VoterOptions options,
             VoterPorts ports,
@@ -103,6 +108,12 @@ final class ControllerLeader {
      * VoterOptions#TICK_NS}.
      */
     void tick() {
+        long interval = Math.floorDiv(ports.nowNs(), options.times().heartbeatIntervalNs());
+        if (interval == checkedInterval && isCalm()) {
+            return;
+        }
+        checkedInterval = interval;
+        checkedState = state;
         proposedNs.values().removeIf(timeNs -> ports.nowNs() - timeNs > PROPOSAL_RETRY_NS);
         configure();
         decommission();
@@ -121,6 +132,24 @@ final class ControllerLeader {
                     .nodes()
                     .forEach(voter -> ports.send(voter, new VoteRequest(voteRequests)));
         }
+    }
+
+    /** Returns whether all work can wait for the replicas' next heartbeats. */
+    private boolean isCalm() {
+        return state.equals(checkedState)
+                && proposedNs.isEmpty()
+                && state.groups().values().stream().noneMatch(this::mayNeedElection);
+    }
+
+    private boolean mayNeedElection(GroupRecord group) {
+        if (group.isSelfElected()) {
+            return false;
+        }
+        VoteTally tally = tallies.get(group.group());
+        return group.master() == null
+                || tally == null
+                || !tally.isEmpty()
+                || hasOwnPromiseExpired.test(group.group());
     }
 
     /**

@@ -52,6 +52,11 @@ final class VoteTally {
         return agreed.size();
     }
 
+    /** Returns whether no voter has reported an expired promise or agreed to an election. */
+    boolean isEmpty() {
+        return expired.isEmpty() && agreed.isEmpty();
+    }
+
     boolean isAgreedByAny() {
         return !agreed.isEmpty();
     }

@@ -129,6 +129,16 @@ public interface GroupStore extends AutoCloseable {
 
     StoreStatus status();
 
+    /** Returns {@link StoreStatus#appliedPosition}, without measuring the store's files. */
+    default long appliedPosition() {
+        return status().appliedPosition();
+    }
+
+    /** Returns {@link StoreStatus#trimmedPosition}, without measuring the store's files. */
+    default long trimmedPosition() {
+        return status().trimmedPosition();
+    }
+
     /**
      * Returns whether this store may be closed and reopened automatically after a failure. Returns
      * false after a failed fsync, because the operating system may then serve data that never

@@ -378,6 +378,16 @@ final class LmdbGroupStore implements GroupStore {
     }
 
     @Override
+    public long appliedPosition() {
+        return sources.progress().appliedPosition();
+    }
+
+    @Override
+    public long trimmedPosition() {
+        return sources.progress().trimmedPosition();
+    }
+
+    @Override
     public StoreStatus status() {
         long appended = sources.journal().bounds().endPosition();
         long applied = sources.progress().appliedPosition();

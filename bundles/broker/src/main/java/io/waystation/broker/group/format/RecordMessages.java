@@ -205,7 +205,7 @@ public final class RecordMessages {
                         .array();
         return store.state().get(pin) != null
                 && !endedBeforeStart.contains(position)
-                && position >= store.status().trimmedPosition();
+                && position >= store.trimmedPosition();
     }
 
     private static KeptMessage waiting(ByteBuffer body) {

@@ -68,7 +68,7 @@ public final class JmsLog {
 
     /** Returns the end of the committed and applied log. */
     public long appliedPosition() {
-        return store.status().appliedPosition();
+        return store.appliedPosition();
     }
 
     /** Returns whether this site and its mirror site, if it has one, are at feature level 3. */

@@ -70,7 +70,7 @@ public final class ReplicaView {
                 lifecycle.term(),
                 lifecycle.master(),
                 lifecycle.inSync(),
-                store.status().appliedPosition(),
+                store.appliedPosition(),
                 store.log().bounds().endPosition(),
                 pipeline.uncommittedBatches(),
                 queuedBytes.getAsLong());

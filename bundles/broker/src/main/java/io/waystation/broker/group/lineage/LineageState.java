@@ -26,7 +26,7 @@ public final class LineageState {
     public LineageState(GroupStore store) {
         byte[] value = store.state().get(KEY);
         Lineage stored = value == null ? Lineage.EMPTY : Lineage.decode(ByteBuffer.wrap(value));
-        long end = store.status().appliedPosition();
+        long end = store.appliedPosition();
         lineage =
                 new Lineage(
                         stored.logId(),

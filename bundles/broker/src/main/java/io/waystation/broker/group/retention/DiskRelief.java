@@ -92,7 +92,7 @@ final class DiskRelief {
                                 ? limits.byDisk()
                                 : NO_TRIM,
                         needed > 0 ? store.finder().positionFreeing(needed) : NO_TRIM);
-        if (oldest.end() <= store.status().trimmedPosition()) {
+        if (oldest.end() <= store.trimmedPosition()) {
             return planner.apply(Cutoff.NONE);
         }
         RetentionPlan plan = planner.apply(oldest);

@@ -101,8 +101,7 @@ public final class PolicyCommands {
                 () -> {
                     TopicSettings topic = parts.state().topic(name);
                     Cutoff cutoff =
-                            Cutoff.before(
-                                    Math.min(position, parts.store().status().appliedPosition()));
+                            Cutoff.before(Math.min(position, parts.store().appliedPosition()));
                     RetentionPlan plan =
                             plan(
                                     new Cutoffs(
@@ -165,7 +164,7 @@ public final class PolicyCommands {
 
     private Effect effect(RetentionPlan plan, List<String> topics, List<String> untilConsumed) {
         return new Effect(
-                parts.store().status().appliedPosition(),
+                parts.store().appliedPosition(),
                 topics,
                 untilConsumed,
                 plan.cuts().messages,

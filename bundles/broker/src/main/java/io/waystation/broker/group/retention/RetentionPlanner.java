@@ -94,7 +94,7 @@ final class RetentionPlanner {
             boolean isDiskPressure,
             LongFunction<Cutoffs> byRules) {
         boolean reclaims = parts.reclaims().getAsBoolean();
-        long trimmed = store.status().trimmedPosition();
+        long trimmed = store.trimmedPosition();
         long wanted = Math.max(expired, forced.end());
         TrimHolds.Limit held = limit(Step.EXPIRE, wanted, isDiskPressure);
         Cutoffs cutoffs = byRules.apply(held.position()).atLeast(forced.atMost(held.position()));
@@ -134,7 +134,7 @@ final class RetentionPlanner {
     }
 
     private TrimHolds.Limit limit(Step step, long wanted, boolean isDiskPressure) {
-        return wanted > store.status().trimmedPosition()
+        return wanted > store.trimmedPosition()
                 ? holds.limit(step, wanted, isDiskPressure)
                 : new TrimHolds.Limit(wanted, null);
     }
@@ -152,7 +152,7 @@ final class RetentionPlanner {
      * reclaimed around them; otherwise the trim copies them to the state table.
      */
     private Trim trimLimit(TrimHolds.Limit held, long unneeded) {
-        long trimmed = store.status().trimmedPosition();
+        long trimmed = store.trimmedPosition();
         long wanted = Math.min(held.position(), unneeded);
 
         if (wanted <= trimmed) {

@@ -152,8 +152,7 @@ public final class RetentionService implements GroupFeature {
 
     /** Deletes the messages before a position, as far as the {@linkplain TrimHold holds} allow. */
     void trim(long position, Completion completion) {
-        writer.write(
-                planner.deleteBefore(Math.min(position, store.status().appliedPosition()), false));
+        writer.write(planner.deleteBefore(Math.min(position, store.appliedPosition()), false));
         parts.pipeline.completeAfterCommit(completion);
     }
 
@@ -192,7 +191,7 @@ public final class RetentionService implements GroupFeature {
 
     RetentionStatus status() {
         RetentionLimits limits = limits();
-        long position = Math.max(limits.diskWarning(), store.status().trimmedPosition());
+        long position = Math.max(limits.diskWarning(), store.trimmedPosition());
         return new RetentionStatus(
                 limits.disk().percent(),
                 isPaused() ? clockGuard.checkpoint(0).pauseLeftMs() : 0,
@@ -235,7 +234,7 @@ public final class RetentionService implements GroupFeature {
      */
     private long pinnedBytes() {
         ReclaimStatus reclaim = store.reclaimStatus();
-        if (reclaim.position() <= store.status().trimmedPosition()) {
+        if (reclaim.position() <= store.trimmedPosition()) {
             return 0;
         }
         long end = Math.min(reclaim.position(), scanners.queues().cutAll(Cutoff.NONE).keptPosition);
@@ -271,7 +270,7 @@ public final class RetentionService implements GroupFeature {
         long needed = isRelievedByConsumed(limits) ? NO_TRIM : limits.diskWarning();
         alarms.diskPressure(
                 unread.before(Cutoffs.before(needed)),
-                needed > store.status().trimmedPosition() ? holder() : null,
+                needed > store.trimmedPosition() ? holder() : null,
                 limits.rules().deletesUnreadForSpace());
         if (clock.monotonicNs() - nextExpiryScanNs >= 0) {
             nextExpiryScanNs = clock.monotonicNs() + EXPIRY_SCAN_NS;

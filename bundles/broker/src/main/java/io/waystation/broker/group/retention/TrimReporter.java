@@ -40,8 +40,7 @@ final class TrimReporter {
     Runnable reportTask(RetentionPlan plan) {
         Set<Cause> added = EnumSet.noneOf(Cause.class);
         long to = plan.trimPosition();
-        if (to != RetentionLimits.NO_TRIM
-                && mayHaveMessages(store.status().trimmedPosition(), to)) {
+        if (to != RetentionLimits.NO_TRIM && mayHaveMessages(store.trimmedPosition(), to)) {
             added.add(plan.causes().ofAll());
         }
         for (long queue : plan.cuts().firstOffsets.keySet()) {

@@ -220,7 +220,7 @@ final class UnreadScanner {
     }
 
     private List<LaggingQueue> laggingQueues(Cutoffs cutoffs) {
-        long trimmed = store.status().trimmedPosition();
+        long trimmed = store.trimmedPosition();
         return laggingQueues(topic -> cutoffs.of(topic).readOrNot() > trimmed);
     }
 

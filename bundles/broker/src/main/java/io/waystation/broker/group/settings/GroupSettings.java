@@ -123,7 +123,7 @@ public final class GroupSettings implements GroupFeature {
             Retention safe = SAFE.with(Objects.requireNonNullElse(options, Map.of()));
             return Optional.of(new LimitHold(safe.looser(retention()), Long.MAX_VALUE, true));
         }
-        return inForce.heldPosition() > parts.store.status().trimmedPosition()
+        return inForce.heldPosition() > parts.store.trimmedPosition()
                 ? Optional.of(
                         new LimitHold(
                                 inForce.heldLimits().looser(retention()),
@@ -254,8 +254,7 @@ public final class GroupSettings implements GroupFeature {
         return admit(
                 current,
                 update.finish(
-                        parts.store.status().trimmedPosition(),
-                        parts.store.log().bounds().endPosition()));
+                        parts.store.trimmedPosition(), parts.store.log().bounds().endPosition()));
     }
 
     private StoredSettings admit(StoredSettings current, StoredSettings next) {

@@ -64,7 +64,7 @@ public final class SiteState {
     /** Loads the site epoch, the log lineage and the end of the applied log from a store. */
     public SiteState(GroupStore store) {
         lineage = new LineageState(store);
-        long position = store.status().appliedPosition();
+        long position = store.appliedPosition();
         byte[] storedEntry = store.state().get(ENTRY_KEY);
         if (storedEntry == null) {
             point = new LogPoint(position, 0, 0, 0);

@@ -28,7 +28,7 @@ public final class Applier {
         this.site = site;
         this.store = store;
         this.state = state;
-        this.endPosition = store.status().appliedPosition();
+        this.endPosition = store.appliedPosition();
     }
 
     public long appliedIndex() {

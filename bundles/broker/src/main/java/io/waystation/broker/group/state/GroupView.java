@@ -29,7 +29,7 @@ public final class GroupView {
     public GroupView(GroupState state, GroupStore store) {
         this.state = state;
         this.store = store;
-        startPosition = store.status().appliedPosition();
+        startPosition = store.appliedPosition();
     }
 
     public @Nullable TopicSettings topic(String name) {

@@ -25,7 +25,7 @@ public record StateDigest(long position, String sha256) {
      */
     static @Nullable StateDigest of(GroupStore store) {
         long index = store.appliedIndex();
-        long position = store.status().appliedPosition();
+        long position = store.appliedPosition();
         MessageDigest digest = newSha256();
         byte[] all = new byte[0];
         store.state()

@@ -45,6 +45,13 @@ final class DivergenceDetector {
         return new Request(id, state, dispute.index() - 1, dispute.index());
     }
 
+    /**
+     * Returns whether the last applied frame was compared with the peer's, and none is disputed.
+     */
+    boolean hasComparedAll(NodeId peer) {
+        return dispute == null && comparedIndexes.getOrDefault(peer, -1L) == store.appliedIndex();
+    }
+
     void accept(NodeId peer, Response response) {
         if (dispute == null && !response.isDiverged()) {
             compare(peer, response.digests());
@@ -87,7 +94,7 @@ final class DivergenceDetector {
             return OptionalLong.empty();
         }
         dispute = null;
-        return ended.isLost(store.status().appliedPosition())
+        return ended.isLost(store.appliedPosition())
                 ? OptionalLong.of(ended.index())
                 : OptionalLong.empty();
     }

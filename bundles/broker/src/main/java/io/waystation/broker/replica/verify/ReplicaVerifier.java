@@ -55,6 +55,9 @@ public final class ReplicaVerifier implements AutoCloseable {
      */
     private static final String DIVERGED = "diverged";
 
+    /** With nothing new to compare, a peer gets a request only once in this many rounds. */
+    private static final int QUIET_ROUNDS = 10;
+
     private static final int TASKS_MAX = 256;
 
     private final VerifiedReplica local;
@@ -77,6 +80,7 @@ public final class ReplicaVerifier implements AutoCloseable {
      */
     private long requestId;
 
+    private long rounds;
     private String lastFailure = "";
 
     /** Guards against messages that arrive before the constructor has assigned the channel. */
@@ -161,11 +165,23 @@ public final class ReplicaVerifier implements AutoCloseable {
     private void tick() {
         executor.schedule(ROUND_NS, this::tick);
         attempt(this::endRound);
+        boolean asksAll =
+                rounds++ % QUIET_ROUNDS == 0
+                        || repair != null
+                        || store.damage().isPresent()
+                        || !catchUps.isEmpty();
         for (NodeId peer : transport.nodes()) {
-            if (!peer.equals(transport.self()) && channel.isConnected(peer)) {
+            if (!peer.equals(transport.self())
+                    && channel.isConnected(peer)
+                    && (asksAll || needsRequest(peer))) {
                 sendRequest(peer);
             }
         }
+    }
+
+    /** Requests also report this replica's health, which a peer needs for its own repair. */
+    private boolean needsRequest(NodeId peer) {
+        return !health.isHealthy(peer) || !detector.hasComparedAll(peer);
     }
 
     private void endRound() {
