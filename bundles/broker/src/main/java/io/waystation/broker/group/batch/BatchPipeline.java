@@ -12,6 +12,7 @@ import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.env.NodeClock;
 import io.waystation.spi.env.SerialExecutor;
+import io.waystation.spi.env.SerialExecutor.Scheduled;
 import io.waystation.spi.log.BatchBuilder;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.replication.Replica;
@@ -62,11 +63,15 @@ public final class BatchPipeline {
     private final BooleanSupplier isDiskFull;
     private final BooleanSupplier isHandingOver;
     private final BatchBuilder builder = new BatchBuilder(BUILDER_BYTES);
-    private final UncommittedBatches uncommitted = new UncommittedBatches();
+    private final UncommittedBatches uncommitted = new UncommittedBatches(this::finished);
+    private final CommitDelay commitDelay = new CommitDelay();
     private List<Completion> waitingCompletions = new ArrayList<>();
     private @Nullable Replica replica;
     private Term term = Term.NONE;
     private boolean isOpen;
+
+    /** Ends the wait of the open batch for more commands. */
+    private @Nullable Scheduled growthTimer;
 
     /** True if the open batch is to be proposed as soon as possible, without lingering. */
     private boolean isUrgent;
@@ -261,11 +266,16 @@ public final class BatchPipeline {
     public void complete(Completion completion) {
         Check.that(isOpen, "no batch is open");
         waitingCompletions.add(completion);
-        if (isUrgent
-                && uncommitted.awaitingResponse() == 1
-                && waitingCompletions.size() == uncommitted.lastCommandCount()) {
+        if (isUrgent && hasJustGrownEnough()) {
             executor.execute(this::sealUnlessItMayGrow);
         }
+    }
+
+    private boolean hasJustGrownEnough() {
+        int commands = waitingCompletions.size();
+        return (growthTimer != null && commands == commitDelay.expectedCommands())
+                || (uncommitted.awaitingResponse() == 1
+                        && commands == uncommitted.lastCommandCount());
     }
 
     /**
@@ -296,6 +306,7 @@ public final class BatchPipeline {
         if (!isOpen) {
             return;
         }
+        cancelGrowthTimer();
         offsets.write(builder, overlay);
         isOpen = false;
         List<Completion> completions = waitingCompletions;
@@ -393,9 +404,30 @@ public final class BatchPipeline {
         }
         if (isHandingOver.getAsBoolean()) {
             delay(HAND_OVER_POLL_NS);
-        } else {
-            seal();
+            return;
         }
+        long waitNs = commitDelay.remainingNs(waitingCompletions.size(), clock.monotonicNs());
+        if (waitNs == 0 || openLength() >= SMALL_BYTES) {
+            seal();
+        } else if (growthTimer == null) {
+            growthTimer = executor.schedule(waitNs, this::endGrowth);
+        }
+    }
+
+    private void endGrowth() {
+        growthTimer = null;
+        sealUnlessItMayGrow();
+    }
+
+    private void cancelGrowthTimer() {
+        if (growthTimer != null) {
+            growthTimer.cancel();
+            growthTimer = null;
+        }
+    }
+
+    private void finished(long proposedNs, int commands) {
+        commitDelay.finished(proposedNs, clock.monotonicNs(), commands + waitingCompletions.size());
     }
 
     /**
@@ -414,7 +446,9 @@ public final class BatchPipeline {
         if (master == null) {
             throw new IllegalStateException("an open batch without a replica");
         }
-        uncommitted.add(record, overlay.finishBatch(), completions);
+        long nowNs = clock.monotonicNs();
+        commitDelay.proposed(nowNs);
+        uncommitted.add(record, overlay.finishBatch(), completions, nowNs);
         try {
             master.propose(term, record);
             isLastProposalAccepted = true;

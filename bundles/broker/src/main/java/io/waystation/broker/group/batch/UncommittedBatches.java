@@ -20,19 +20,31 @@ final class UncommittedBatches {
     private static final int BATCHES_MAX = 1024;
 
     private final ArrayDeque<Batch> batches = new ArrayDeque<>();
+    private final Listener listener;
     private long bytes;
     private int awaitingResponse;
     private volatile int count;
+
+    /** Notified when a batch no longer awaits a response. */
+    interface Listener {
+        void finished(long proposedNs, int commands);
+    }
 
     /** A proposed batch, with the queues that it writes messages to. */
     private static final class Batch {
         final long position;
         final int length;
+        final long proposedNs;
         final long[] queues;
         List<Completion> waitingCompletions;
         boolean isResponded;
 
-        Batch(BatchRecord record, long[] queues, List<Completion> waitingCompletions) {
+        Batch(
+                BatchRecord record,
+                long[] queues,
+                List<Completion> waitingCompletions,
+                long proposedNs) {
+            this.proposedNs = proposedNs;
             this.position = record.position();
             this.length = record.length();
             this.queues = queues;
@@ -64,6 +76,10 @@ final class UncommittedBatches {
         }
     }
 
+    UncommittedBatches(Listener listener) {
+        this.listener = listener;
+    }
+
     int count() {
         return count;
     }
@@ -86,8 +102,8 @@ final class UncommittedBatches {
         return bytes >= BYTES_MAX || batches.size() >= BATCHES_MAX;
     }
 
-    void add(BatchRecord record, long[] queues, List<Completion> completions) {
-        batches.addLast(new Batch(record, queues, completions));
+    void add(BatchRecord record, long[] queues, List<Completion> completions, long nowNs) {
+        batches.addLast(new Batch(record, queues, completions, nowNs));
         count = batches.size();
         bytes += record.length();
         awaitingResponse++;
@@ -179,9 +195,12 @@ final class UncommittedBatches {
      * @return false if this was already recorded
      */
     private boolean markResponded(Batch batch) {
-        boolean wasAwaiting = !batch.isResponded;
+        if (batch.isResponded) {
+            return false;
+        }
         batch.isResponded = true;
-        awaitingResponse -= wasAwaiting ? 1 : 0;
-        return wasAwaiting;
+        awaitingResponse--;
+        listener.finished(batch.proposedNs, batch.waitingCompletions.size());
+        return true;
     }
 }
