@@ -29,7 +29,7 @@ class DirectWriteTest {
 
     private final Leaks leaks = Leaks.watch();
     private final IoThreads threads = new IoThreads("direct-test", 1);
-    private final CompletableFuture<RemotingChannel> accepted = new CompletableFuture<>();
+    private volatile CompletableFuture<RemotingChannel> accepted = new CompletableFuture<>();
     private final CompletableFuture<Void> unblock = new CompletableFuture<>();
 
     @AfterEach
@@ -53,6 +53,43 @@ class DirectWriteTest {
             LoopbackPair.get(accepted);
             unblock.complete(null);
             assertFrame(LoopbackPair.get(response), 7);
+        }
+    }
+
+    @Test
+    void aFewFramesForOneConnectionNeedNoIoThread() throws IOException {
+        try (RemotingServer server = start(threads);
+                RawClient peer = new RawClient(server.address())) {
+            RemotingChannel channel = connect(peer);
+            blockIoThread();
+            IoThreads.together(
+                    () ->
+                            IntStream.range(0, 16)
+                                    .forEach(i -> channel.sendOneWay(numbered(0, i, 100))));
+            for (int i = 0; i < 16; i++) {
+                assertFrame(peer.receive(), i);
+            }
+            unblock.complete(null);
+        }
+    }
+
+    @Test
+    void framesThatAreSentTogetherReachTheirOwnConnections() throws Exception {
+        try (RemotingServer server = start(threads);
+                RawClient first = new RawClient(server.address());
+                RawClient second = new RawClient(server.address())) {
+            RemotingChannel toFirst = connect(first);
+            accepted = new CompletableFuture<>();
+            RemotingChannel toSecond = connect(second);
+            blockIoThread();
+            IoThreads.together(
+                    () -> {
+                        toFirst.sendOneWay(numbered(0, 1, 100));
+                        toSecond.sendOneWay(numbered(0, 2, 100));
+                    });
+            unblock.complete(null);
+            assertFrame(second.receive(), 2);
+            assertFrame(first.receive(), 1);
         }
     }
 
