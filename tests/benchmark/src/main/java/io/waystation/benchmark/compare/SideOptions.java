@@ -47,6 +47,7 @@ final class SideOptions {
                 new CommandLine(side)
                         .setCaseInsensitiveEnumValuesAllowed(true)
                         .setOverwrittenOptionsAllowed(true)
+                        .setAllowOptionsAsOptionParameters(true)
                         .parseArgs(arguments.toArray(String[]::new));
         side.layout.validate();
         Compare.requireRange("--connections", side.connections, 1, 8);
