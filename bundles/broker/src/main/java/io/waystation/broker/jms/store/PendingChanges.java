@@ -16,7 +16,10 @@ import java.util.TreeMap;
  */
 final class PendingChanges {
     private Map<Key, Change> unflushed = new LinkedHashMap<>();
-    private final Map<Key, Change> flushed = new LinkedHashMap<>();
+    private Map<Key, Change> flushed = new LinkedHashMap<>();
+
+    /** The flushes with changes that are not committed. Usually there is at most one. */
+    private int flushesInFlight;
 
     /** The latest changes of the tables that were scanned since the last flush, by table letter. */
     private final Map<Byte, NavigableMap<byte[], Change>> sorted = new HashMap<>();
@@ -112,13 +115,21 @@ final class PendingChanges {
             return List.of();
         }
         List<Change> changes = List.copyOf(unflushed.values());
-        flushed.putAll(unflushed);
+        if (flushesInFlight++ == 0) {
+            flushed = unflushed;
+        } else {
+            flushed.putAll(unflushed);
+        }
         unflushed = new LinkedHashMap<>();
         return changes;
     }
 
     void committed(List<Change> changes) {
-        changes.forEach(change -> flushed.remove(change.key, change));
+        if (!changes.isEmpty() && --flushesInFlight == 0) {
+            flushed = new LinkedHashMap<>();
+        } else {
+            changes.forEach(change -> flushed.remove(change.key, change));
+        }
     }
 
     boolean hasUnflushed() {
