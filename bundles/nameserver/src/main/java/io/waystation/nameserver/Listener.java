@@ -1,6 +1,5 @@
 package io.waystation.nameserver;
 
-
 /** The port through which a client has reached the name server (decision 0107). */
 enum Listener {
     INTERNAL,

@@ -10,7 +10,7 @@ import java.nio.channels.SocketChannel;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Lets a thread write one frame to an idle plaintext socket itself, which saves waking the I/O
+ * Lets a thread write a few frames to an idle plaintext socket itself, which saves waking the I/O
  * thread. The two take turns: the I/O thread {@linkplain #suspend suspends} direct writes for as
  * long as it has unwritten data, so frames neither interleave nor overtake each other.
  *
@@ -50,7 +50,7 @@ final class DirectWriter {
     }
 
     /**
-     * Writes a frame during the caller's turn.
+     * Writes whole frames during the caller's turn.
      *
      * @param frame an unpooled heap buffer, which needs no release
      * @return false if the I/O thread must write the rest of the frame

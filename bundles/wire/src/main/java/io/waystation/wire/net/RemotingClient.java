@@ -92,6 +92,13 @@ public final class RemotingClient implements AutoCloseable {
     private CompletableFuture<RemotingChannel> open(
             InetSocketAddress address, InetSocketAddress target, int timeoutMs) {
         CompletableFuture<RemotingChannel> opened = new CompletableFuture<>();
+        if (closed || threads.group().isShuttingDown()) {
+            // A stopped I/O thread would never complete the future.
+            opened.completeExceptionally(
+                    new CallException(
+                            CallException.Reason.NOT_CONNECTED, address + ": client is closed"));
+            return opened;
+        }
         ChannelFuture connecting = bootstrap(address, timeoutMs).connect(target);
         Channel channel = connecting.channel();
         connecting.addListener(

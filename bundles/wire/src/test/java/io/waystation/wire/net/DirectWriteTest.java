@@ -188,6 +188,21 @@ class DirectWriteTest {
         }
     }
 
+    @Test
+    void aConnectFailsOnceTheIoThreadsHaveStopped() throws IOException {
+        IoThreads stopped = new IoThreads("stopped", 1);
+        stopped.close();
+        try (RemotingServer server = start(threads);
+                RemotingClient client =
+                        new RemotingClient(
+                                stopped, LoopbackPair.NO_HANDLERS, new RemotingOptions())) {
+            var connecting = client.connect(server.address(), LoopbackPair.CALL_MS);
+            assertEquals(
+                    CallException.Reason.NOT_CONNECTED,
+                    assertThrows(CallException.class, () -> LoopbackPair.get(connecting)).reason());
+        }
+    }
+
     private RemotingServer start(IoThreads on) throws IOException {
         return RemotingServer.start(
                 ANY_PORT,

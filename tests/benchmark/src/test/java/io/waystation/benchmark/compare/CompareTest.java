@@ -20,8 +20,8 @@ final class CompareTest {
         List<SideOptions> sides =
                 parse(
                                 "--client jms --modes listeners --listeners 7"
-                                    + " -J-XX:MaxInlineLevel=15 --side waystation --tls -Da=b"
-                                    + " -J-Dc=d --listeners 5000 --side=artemis")
+                                        + " -J-XX:MaxInlineLevel=15 --side waystation --tls -Da=b"
+                                        + " -J-Dc=d --listeners 5000 --side=artemis")
                         .sides;
         assertEquals(
                 List.of("WAYSTATION 5000 true", "ARTEMIS 7 false"),
