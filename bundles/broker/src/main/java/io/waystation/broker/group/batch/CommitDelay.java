@@ -5,8 +5,8 @@ import java.util.concurrent.TimeUnit;
 /**
  * Decides how long a small batch waits for more commands. Senders that have just received their
  * responses usually send again, and a batch costs far more than a command in it. The wait follows
- * the duration of a commit, so it grows when the node is saturated. One or two senders never wait,
- * nor does the first send after a pause. Confined to the group's executor.
+ * the duration of a commit, so it grows when the node is saturated. Fewer than three concurrent
+ * commands never wait, nor does the first after a pause. Confined to the group's executor.
  */
 final class CommitDelay {
 
