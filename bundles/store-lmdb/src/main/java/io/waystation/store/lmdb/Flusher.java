@@ -3,6 +3,7 @@ package io.waystation.store.lmdb;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.store.lmdb.env.LmdbErrors;
+import io.waystation.store.lmdb.reclaim.Reclaimer;
 import io.waystation.store.lmdb.segment.FrameSource;
 import io.waystation.store.lmdb.segment.Segment;
 import io.waystation.store.lmdb.segment.SegmentRow;
@@ -35,6 +36,7 @@ final class Flusher implements Runnable {
     private final FrameSource frames;
     private final WriteThrottle throttle;
     private final SegmentMaintenance maintenance;
+    private final Reclaimer reclaimer;
     private final long intervalMs;
 
     /** Held during each flush. Other threads acquire it to pause the flusher. */
@@ -66,6 +68,7 @@ final class Flusher implements Runnable {
             FrameSource frames,
             WriteThrottle throttle,
             SegmentMaintenance maintenance,
+            Reclaimer reclaimer,
             long intervalMs) {
         this.sources = sources;
         this.indexer = indexer;
@@ -73,6 +76,7 @@ final class Flusher implements Runnable {
         this.frames = frames;
         this.throttle = throttle;
         this.maintenance = maintenance;
+        this.reclaimer = reclaimer;
         this.intervalMs = intervalMs;
     }
 
@@ -164,6 +168,11 @@ final class Flusher implements Runnable {
     }
 
     private boolean flushOldest(boolean evenIfNotFull) {
+        if (state.meta().end().index() < sources.progress().appliedIndex()) {
+            // Only a master refuses messages for lack of space. Other replicas are slowed down
+            // here.
+            reclaimer.awaitRoom();
+        }
         flushLock.lock();
         try {
             if (isUnusable) {

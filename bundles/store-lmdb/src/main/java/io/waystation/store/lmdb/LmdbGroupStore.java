@@ -167,6 +167,17 @@ final class LmdbGroupStore implements GroupStore {
         this.messageLog = new LmdbMessageLog(sources, throttle, settings.flush(), this::reset);
         this.finder = new LmdbMessageFinder(sources, indexer);
         this.maintenance = new SegmentMaintenance(directory, segments, maintenanceExecutor);
+        this.reclaimer =
+                new Reclaimer(
+                        "store-" + group + "-reclaim",
+                        new Reclaimer.Store(
+                                segments,
+                                stateEnvironment,
+                                this::replace,
+                                maintenance::dueOperations,
+                                segmentBytes,
+                                settings.headroomBytes(segmentBytes),
+                                settings.lmdbIntervalMs()));
         this.flusher =
                 new Flusher(
                         sources,
@@ -175,16 +186,8 @@ final class LmdbGroupStore implements GroupStore {
                         messageLog,
                         throttle,
                         maintenance,
+                        reclaimer,
                         settings.lmdbIntervalMs());
-        this.reclaimer =
-                new Reclaimer(
-                        "store-" + group + "-reclaim",
-                        new Reclaimer.Store(
-                                segments,
-                                stateEnvironment,
-                                this::replace,
-                                segmentBytes,
-                                settings.lmdbIntervalMs()));
         this.backups = new StoreBackups(directory, messageLog, this::scrub, this::writeSnapshot);
         this.flushThread = new Thread(flusher, "store-" + group + "-lmdb");
         if (meta.isResetPending()) {

@@ -11,6 +11,7 @@ import org.slf4j.LoggerFactory;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -95,7 +96,7 @@ final class SegmentMaintenance {
                     log.error(
                             "{} is isolated and stays unsealed: {}", segment, damaged.getMessage());
                 } catch (LmdbException | WaystationException failed) {
-                    log.warn("{} could not be sealed; will retry: {}", segment, failed);
+                    log.warn("{} could not be sealed; will retry", segment, failed);
                     submit(this::sealAll, RETRY_MS);
                     return;
                 }
@@ -114,6 +115,15 @@ final class SegmentMaintenance {
             Stream.of(segments.all())
                     .filter(Segment::isMappedOnDemand)
                     .forEach(segment -> submit(segment::unmapIfIdle, 0));
+        }
+    }
+
+    /** Returns a future that is done once the operations that are due now have run. */
+    Future<?> dueOperations() {
+        try {
+            return executor.submit(() -> {});
+        } catch (RejectedExecutionException closing) {
+            return CompletableFuture.completedFuture(null);
         }
     }
 

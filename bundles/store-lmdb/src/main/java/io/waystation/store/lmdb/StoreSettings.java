@@ -35,6 +35,16 @@ record StoreSettings(
                 : Math.min(segmentBytes, Math.max(share, REDUCED_SEGMENT_BYTES_MIN));
     }
 
+    /**
+     * Returns the free space that a rewrite and a flush need beside a full journal and its reserve.
+     */
+    long headroomBytes(long actualSegmentBytes) {
+        return 2 * actualSegmentBytes
+                + lmdbBytes
+                + journal.totalBytesMax()
+                + journal.diskReserveBytes();
+    }
+
     StoreSettings withFsync() {
         return new StoreSettings(
                 FlushMode.SYNC,

@@ -51,7 +51,6 @@ final class DiskFullTest {
             Map.of(
                     "store.flush", "async",
                     "store.lmdb.bytes", Integer.toString(SMALL_SEGMENT_BYTES),
-                    "store.lmdb.intervalMs", "20",
                     "store.journal.fileBytes", "2097152",
                     "store.journal.firstFileBytes", "2097152",
                     "store.journal.bytesMax", "8388608",
@@ -97,7 +96,12 @@ final class DiskFullTest {
     }
 
     private GroupStore open(int segmentBytes) {
+        return open(segmentBytes, 20);
+    }
+
+    private GroupStore open(int segmentBytes, int intervalMs) {
         Map<String, Object> settings = new HashMap<>(SETTINGS);
+        settings.put("store.lmdb.intervalMs", Integer.toString(intervalMs));
         settings.put("store.segment.bytes", Integer.toString(segmentBytes));
         return LmdbGroupStore.open(
                 new GroupName("full"), disk.resolve("group"), StoreSettings.of(settings));
@@ -130,6 +134,46 @@ final class DiskFullTest {
             StoreFeeder.applyRemaining(store);
             check(store, written);
             assertFalse(store.status().isDiskFull());
+        }
+    }
+
+    /** Like a replica that follows a master, the writer never looks at the disk. */
+    @Test
+    void flushesLeaveRoomWhileReclaimingLags() throws IOException {
+        // The journal takes up to half of the remaining space.
+        Files.write(disk.resolve("ballast"), new byte[24 << 20]);
+        try (GroupStore store = open(SMALL_SEGMENT_BYTES, 1000)) {
+            store.startReclaiming(Reclaiming.PINS);
+            int unread = 300;
+            for (int next = 0; next < unread; next += 10) {
+                long before = store.appliedPosition();
+                appendBesideConsumed(store, next, next + 10, 110);
+                await(() -> store.status().storedPosition() > before);
+
+                long free = disk.toFile().getUsableSpace();
+                assertTrue(free > 4 << 20, free + " bytes are free");
+            }
+            check(store, unread);
+        }
+    }
+
+    @Test
+    void flushesUseTheHeadroomToReachADeletion() throws IOException {
+        try (GroupStore store = open(SMALL_SEGMENT_BYTES)) {
+            store.startReclaiming(Reclaiming.PINS);
+            appendBesideConsumed(store, 0, 10, 1);
+            append(store, new StoreFeeder(store), 10, 4000);
+            await(() -> store.status().storedPosition() == store.appliedPosition());
+            Files.write(
+                    disk.resolve("ballast"),
+                    new byte[(int) disk.toFile().getUsableSpace() - (8 << 20)]);
+
+            append(store, new StoreFeeder(store), 4000, 5000);
+            await(() -> store.status().storedPosition() == store.appliedPosition());
+            store.reclaim(Long.MAX_VALUE, Map.of(QUEUE, Long.MAX_VALUE));
+            new StoreFeeder(store).commit();
+
+            await(() -> store.reclaimStatus().freedBytes() > 2 << 20);
         }
     }
 

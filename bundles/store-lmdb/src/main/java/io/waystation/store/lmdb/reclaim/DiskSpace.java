@@ -18,6 +18,11 @@ record DiskSpace(Path directory) {
         return free < TIGHT * (disk.getTotalSpace() - disk.getFreeSpace() + free);
     }
 
+    /** Returns whether the disk is tight and has less than the given space free. */
+    boolean lacks(long bytes) {
+        return freeBytes() < bytes && isTight();
+    }
+
     /** Fails with {@code RETRY} unless the given space is free. */
     void require(long bytes) {
         if (freeBytes() < bytes) {

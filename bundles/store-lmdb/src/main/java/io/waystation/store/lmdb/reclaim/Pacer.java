@@ -1,13 +1,13 @@
 package io.waystation.store.lmdb.reclaim;
 
 import java.util.concurrent.CancellationException;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
  * Limits the share of time in which reclaiming uses the disk and a core, and ends it on request.
- * Only {@link #cancel} may be called by other threads.
+ * Only {@link #wake} and {@link #cancel} may be called by other threads.
  */
 final class Pacer {
     /** Work takes a quarter of the time, so its rate adapts to the device and to the load. */
@@ -18,8 +18,9 @@ final class Pacer {
     /** A long step has mostly waited, for example for a snapshot. */
     private static final long PAUSE_NS_MAX = TimeUnit.MILLISECONDS.toNanos(200);
 
-    private final CountDownLatch cancelled = new CountDownLatch(1);
+    private final Semaphore wakeUps = new Semaphore(0);
     private final BooleanSupplier isUrgent;
+    private volatile boolean isCancelled;
     private long resumedNs = System.nanoTime();
 
     /** Creates a pacer that makes no pauses between steps while {@code isUrgent} returns true. */
@@ -36,13 +37,16 @@ final class Pacer {
     }
 
     /**
-     * Waits for the given time.
+     * Waits for the given time, or until {@link #wake} is called.
      *
      * @throws CancellationException if the work must end
      */
     void pause(long durationNs) {
         try {
-            if (cancelled.await(durationNs, TimeUnit.NANOSECONDS)) {
+            if (!isCancelled && wakeUps.tryAcquire(durationNs, TimeUnit.NANOSECONDS)) {
+                wakeUps.drainPermits();
+            }
+            if (isCancelled) {
                 throw new CancellationException();
             }
         } catch (InterruptedException stopping) {
@@ -52,7 +56,13 @@ final class Pacer {
         resumedNs = System.nanoTime();
     }
 
+    /** Ends the current pause, or else the next one. */
+    void wake() {
+        wakeUps.release();
+    }
+
     void cancel() {
-        cancelled.countDown();
+        isCancelled = true;
+        wake();
     }
 }

@@ -24,11 +24,12 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
  * Surveys, plans and rewrites until it is cancelled. A segment that fails is retried later and does
- * not hold up the others. Other threads may cancel it and read its status.
+ * not hold up the others. Other threads may hurry it, cancel it and read its status.
  */
 final class ReclaimLoop implements Runnable {
     private static final Logger log = LoggerFactory.getLogger(ReclaimLoop.class);
@@ -54,11 +55,15 @@ final class ReclaimLoop implements Runnable {
     private final AtomicLong pendingBytes = new AtomicLong();
     private final AtomicLong freedBytes = new AtomicLong();
     private final AtomicLong copiedBytes = new AtomicLong();
+    private final AtomicLong requests = new AtomicLong();
     private volatile @Nullable String fatalProblem;
 
-    private record Failure(String problem, long retryNs) {
-        boolean isDue() {
-            return System.nanoTime() - retryNs >= 0;
+    /** The last call of {@link #hurry} after which a whole pass has found nothing to do. */
+    private volatile long servedRequest;
+
+    private record Failure(String problem, long retryNs, boolean isDamage) {
+        boolean isDue(boolean isHurried) {
+            return (isHurried && !isDamage) || System.nanoTime() - retryNs >= 0;
         }
     }
 
@@ -76,7 +81,13 @@ final class ReclaimLoop implements Runnable {
                 Math.min(TimeUnit.MILLISECONDS.toNanos(store.flushIntervalMs()), INTERVAL_NS_MAX);
         try {
             while (true) {
-                pacer.pause(pass() ? 0 : intervalNs + surveys.size() * INTERVAL_NS_PER_SEGMENT);
+                long request = requests.get();
+                boolean hasProgressed = pass(request > servedRequest);
+                if (!hasProgressed) {
+                    servedRequest = request;
+                }
+                boolean isIdle = !hasProgressed && requests.get() == request;
+                pacer.pause(isIdle ? intervalNs + surveys.size() * INTERVAL_NS_PER_SEGMENT : 0);
             }
         } catch (CancellationException stopped) {
             log.debug("Stopped reclaiming in {}", disk.directory());
@@ -88,16 +99,28 @@ final class ReclaimLoop implements Runnable {
                             + failed.getMessage();
             pendingBytes.set(0);
             log.error(fatalProblem, failed);
+        } finally {
+            servedRequest = Long.MAX_VALUE;
         }
     }
 
+    /**
+     * Starts a pass without delay. The result tells whether the loop has since done all that it
+     * can, or has ended.
+     */
+    BooleanSupplier hurry() {
+        long request = requests.incrementAndGet();
+        pacer.wake();
+        return () -> servedRequest >= request;
+    }
+
     /** Runs one pass, and returns whether it has made progress. */
-    private boolean pass() {
+    private boolean pass(boolean isHurried) {
         Map<Segment, Long> ends = reclaimableSegments();
         surveys.keySet().retainAll(ends.keySet());
         failures.keySet().retainAll(ends.keySet());
         Map<Segment, Failure> retried = new HashMap<>(failures);
-        retried.values().removeIf(failure -> !failure.isDue());
+        retried.values().removeIf(failure -> !failure.isDue(isHurried));
         ends.keySet().removeIf(each -> failures.containsKey(each) && !retried.containsKey(each));
 
         int surveyed = surveys.size();
@@ -202,10 +225,9 @@ final class ReclaimLoop implements Runnable {
         if (!failures.containsKey(segments.getFirst())) {
             log.warn("{}; will retry", problem);
         }
-        long delayNs = cause instanceof StoreDamagedException ? DAMAGE_RETRY_NS : RETRY_NS;
-        segments.forEach(
-                segment ->
-                        failures.put(segment, new Failure(problem, System.nanoTime() + delayNs)));
+        boolean isDamage = cause instanceof StoreDamagedException;
+        long retryNs = System.nanoTime() + (isDamage ? DAMAGE_RETRY_NS : RETRY_NS);
+        segments.forEach(segment -> failures.put(segment, new Failure(problem, retryNs, isDamage)));
     }
 
     ReclaimStatus status(long position) {

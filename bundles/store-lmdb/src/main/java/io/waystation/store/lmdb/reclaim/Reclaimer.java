@@ -10,13 +10,20 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * Owns the thread that rewrites a store's segments. The thread exists only if the store has a
  * reclaim position and its owner has named the pins. Thread-safe.
  */
 public final class Reclaimer {
+    private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(2);
+
     private final String threadName;
     private final Store store;
     private @Nullable List<byte[]> pinPrefixes;
@@ -29,14 +36,18 @@ public final class Reclaimer {
      *
      * @param replacement durably replaces segments with their rewrite and deletes them; returns
      *     false if one of them has been dropped
+     * @param maintenance returns the end of the sealing and deleting that is due now
      * @param segmentBytes the size of a full segment
+     * @param headroomBytes the free space below which freeing space goes before flushing
      * @param flushIntervalMs how often the durable state changes under a light load
      */
     public record Store(
             Segments segments,
             StateEnvironment state,
             BiPredicate<List<Segment>, SegmentRow> replacement,
+            Supplier<Future<?>> maintenance,
             long segmentBytes,
+            long headroomBytes,
             long flushIntervalMs) {}
 
     public Reclaimer(String threadName, Store store) {
@@ -59,6 +70,30 @@ public final class Reclaimer {
             ended =
                     CompletableFuture.runAsync(
                             started, Thread.ofPlatform().name(threadName).daemon()::start);
+        }
+    }
+
+    /**
+     * Blocks while the disk lacks its headroom and the durable state allows more space to be freed.
+     * Returns if nothing can be freed, because only later frames can then delete messages. The
+     * caller must not hold the flush lock or the maintenance lock.
+     */
+    public void awaitRoom() {
+        DiskSpace disk = new DiskSpace(store.segments().directory());
+        if (disk.lacks(store.headroomBytes())) {
+            awaitRoomOr(disk, store.maintenance().get()::isDone);
+            ReclaimLoop current = loop;
+            if (current != null) {
+                awaitRoomOr(disk, current.hurry());
+            }
+        }
+    }
+
+    private void awaitRoomOr(DiskSpace disk, BooleanSupplier isDone) {
+        while (!isDone.getAsBoolean()
+                && disk.lacks(store.headroomBytes())
+                && !Thread.currentThread().isInterrupted()) {
+            LockSupport.parkNanos(POLL_NS);
         }
     }
 
