@@ -245,7 +245,8 @@ public final class Definitions {
 
     /** Any other JMS query would make a broker group the JMS home for good. */
     private boolean isJmsInUse() {
-        return cluster.admin().isJmsInUse();
+        // A new cluster publishes the route of the home group shortly after its first master.
+        return Polling.until(() -> cluster.admin().isJmsInUse(), _ -> true, ROUTE_WAIT_NS);
     }
 
     private void checkCluster() {

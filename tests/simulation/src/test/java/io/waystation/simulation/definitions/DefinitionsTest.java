@@ -13,8 +13,6 @@ import io.waystation.simulation.embedded.ApiPort;
 import io.waystation.simulation.embedded.EmbeddedNode;
 import io.waystation.simulation.embedded.NodeApi;
 import io.waystation.simulation.restore.TestCluster;
-import io.waystation.spi.route.RouteRegistry;
-import io.waystation.wire.jms.JmsProtocol;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -99,13 +97,7 @@ permissions:
                                             .filter(group -> group.addresses().containsKey(0L))
                                             .count()
                                     == 2);
-            cluster.await(
-                    "the route of the JMS home group",
-                    () ->
-                            !node.service(RouteRegistry.class)
-                                    .orElseThrow()
-                                    .queues(JmsProtocol.HOME_TOPIC)
-                                    .isEmpty());
+
             String empty = config(node, "export");
             String preview = config(node, "apply", write(FILE), "--dry-run");
             assertEquals(empty, config(node, "export"));
