@@ -5,16 +5,25 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 final class TextsTest {
     private static final Pattern ARGUMENT = Pattern.compile("\\{\\d+");
+
+    private static final Pattern KEY_IN_SOURCE =
+            Pattern.compile(
+                    "(?:getTranslation|\\.(?:text|link|time|number))\\(\\s*\"(\\w+(?:\\.\\w+)+)\"[,)]");
 
     @Test
     void everyTextIsTranslatedWithTheSameArguments() {
@@ -29,6 +38,24 @@ final class TextsTest {
         for (String bundle : Texts.BUNDLES) {
             Texts.load(bundle).stringPropertyNames().forEach(key -> assertTrue(keys.add(key), key));
         }
+    }
+
+    /** The browser tests miss the texts of panels that appear only after a fault. */
+    @Test
+    void everyKeyInTheSourceHasAText() throws IOException {
+        Set<String> keys = new HashSet<>();
+        Texts.BUNDLES.forEach(bundle -> keys.addAll(Texts.load(bundle).stringPropertyNames()));
+        Set<String> used = new TreeSet<>();
+        try (Stream<Path> files = Files.walk(Path.of("src/main/java/io/waystation/webapp/ui"))) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                KEY_IN_SOURCE
+                        .matcher(Files.readString(file))
+                        .results()
+                        .forEach(match -> used.add(match.group(1)));
+            }
+        }
+        assertTrue(used.removeAll(keys), "The source uses no text");
+        assertEquals(Set.of(), used);
     }
 
     private static Map<String, Set<String>> arguments(String bundle) {

@@ -41,7 +41,7 @@ final class AvailabilityPanel extends Div {
         outages.setSelectionMode(Grid.SelectionMode.NONE);
         outages.addThemeVariants(GridVariant.LUMO_WRAP_CELL_CONTENT);
         outages.time("probe.start", Outage::startMs).setFlexGrow(0);
-        outages.link("overview.eventGroup", Outage::group, Links::brokerGroup).setFlexGrow(0);
+        outages.link("overview.group", Outage::group, Links::brokerGroup).setFlexGrow(0);
         outages.text("probe.length", this::length).setComparator(Outage::durationMs).setFlexGrow(0);
         outages.text(
                         "probe.cause",
