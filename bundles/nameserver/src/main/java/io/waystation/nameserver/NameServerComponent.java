@@ -115,7 +115,10 @@ public final class NameServerComponent {
         Map<String, Object> readiness = new HashMap<>();
         if (!settings.external_address().isEmpty()) {
             readiness.put(
-                    "waystation.note", "external clients use " + openExternal(server, settings));
+                    "waystation.note",
+                    "external clients use "
+                            + openExternal(server, settings)
+                            + "; publish that port under the same number");
         }
         server.tolerateSilence(transport::failureDetectionMs);
         tls = transport.tls();

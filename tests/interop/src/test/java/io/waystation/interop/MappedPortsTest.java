@@ -149,6 +149,7 @@ broker.advertisedPort = %d
             }
             client.producer("shop").send(Outgoing.of("orders", "from-outside"));
             nodes.inside("n3", "send orders from-inside");
+            onHost(nameServers, "send orders from-host --ca=" + ca);
 
             nodes.awaitOutput("n2", nodes.network.renumber("n1"));
             // That lookup is fresh, so the JVM's default cache would keep it for 30 s.
@@ -168,6 +169,7 @@ broker.advertisedPort = %d
                     onHost(nameServers, "receive orders --ca=" + ca),
                     "from-outside",
                     "from-inside",
+                    "from-host",
                     "from-grpc");
 
             nodes.inside("n2", "broker-group create g2");

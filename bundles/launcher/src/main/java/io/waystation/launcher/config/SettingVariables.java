@@ -122,6 +122,9 @@ public final class SettingVariables {
             if (bytes.length > FILE_BYTES_MAX || text.contains("\uFFFD") || text.contains("\0")) {
                 throw new IllegalArgumentException(file + " must be UTF-8 text of at most 64 KiB");
             }
+            if (text.isBlank()) {
+                throw new IllegalArgumentException(file + " is empty");
+            }
             return text;
         }
     }

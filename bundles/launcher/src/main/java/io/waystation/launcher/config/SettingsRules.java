@@ -68,7 +68,7 @@ final class SettingsRules {
 
     private static void checkExternal(Settings settings, List<Text> problems) {
         String key = "external.address";
-        if (isWildcard(settings.text(key))) {
+        if (isWildcard(settings.text(key)) || isMistypedIpv4(settings.text(key))) {
             problems.add(
                     Text.concat(
                             settings.source(key) + ": ",
@@ -137,6 +137,13 @@ final class SettingsRules {
 
     private static boolean isWildcard(String address) {
         return address.equals("0.0.0.0") || (address.contains(":") && address.matches("[0:]+"));
+    }
+
+    /** The JDK reads three numbers as an address too, but that is more likely a typing error. */
+    private static boolean isMistypedIpv4(String address) {
+        String octet = "(25[0-5]|2[0-4]\\d|1?\\d?\\d)";
+        return address.matches("\\d+\\.[\\d.]+")
+                && !address.matches(octet + "(\\." + octet + "){3}");
     }
 
     private static String example() {

@@ -149,6 +149,8 @@ class SettingsTest {
         for (String settings :
                 List.of(
                         "external.address=0.0.0.0",
+                        "external.address=192.0.2.256",
+                        "external.address=192.0.2",
                         "external.address=localhost:19876",
                         "external.brokerPort=20911",
                         "external.address=localhost\nexternal.brokerPort=20911\nbroker.port=0")) {

@@ -64,7 +64,7 @@ final class ImageTest {
 
             ImageContainer weak = host.start(image, "node", "WAYSTATION_ADMIN_PASSWORD=short");
             weak.await("the refusal", () -> weak.errors().contains("password"));
-            assertContains("has not succeeded; see the node's output\nexit 1", weak.health());
+            assertContains("or has failed; see the node's output\nexit 1", weak.health());
             ImageHost.send("localhost:9876", "outside");
             weak.kill();
 

@@ -43,7 +43,8 @@ public final class HealthCommand implements Callable<Integer> {
         }
         if (Files.exists(home.pendingSetup())) {
             throw new StartException(
-                    "The set-up from the environment has not succeeded; see the node's output");
+                    "The set-up from the environment is still running or has failed; see the node's"
+                            + " output");
         }
         LocalApi.requireReady(home, TIMEOUT);
         System.out.println("UP");

@@ -73,6 +73,8 @@ final class EnvironmentSetupTest {
         assertRefused("TLS_HOSTS=a\nnode.zone = b", "one line");
         assertRefused("NODEID=n2", "also sets node.id");
         assertRefused("CLUSTER_SECRET_FILE=" + home.root().resolve("absent"), "absent");
+        Path empty = Files.writeString(home.root().resolve("secret"), "\n");
+        assertRefused("CLUSTER_SECRET_FILE=" + empty, empty + " is empty");
         assertRefused("ADMIN_NAME=root", "requires admin.password");
         assertRefused("BIND_ADDRESS=0.0.0.0", "needs advertised.address");
         assertEquals("{}", written());
