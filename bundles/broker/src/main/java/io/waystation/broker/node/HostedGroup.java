@@ -25,7 +25,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -37,11 +36,6 @@ import java.util.stream.Stream;
  */
 public final class HostedGroup implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HostedGroup.class);
-    private static final long DELAY_S_MAX = 30;
-
-    /** How long the group must run without a failure before the restart backoff is reset. */
-    private static final long STABLE_NS = TimeUnit.MINUTES.toNanos(5);
-
     private static final int TASKS_MAX = 16;
 
     private volatile BrokerOptions options;
@@ -49,6 +43,7 @@ public final class HostedGroup implements AutoCloseable {
     private final SerialExecutor executor;
     private final HostedSite site;
     private final StoreRecovery recovery;
+    private final RestartBackoff backoff;
     private final Set<ReplicationStrategy> strategies = new LinkedHashSet<>();
     private volatile @Nullable Broker broker;
     private boolean isClosed;
@@ -58,10 +53,6 @@ public final class HostedGroup implements AutoCloseable {
 
     /** The term in which seeding closed the broker; null once the next broker is open. */
     private final AtomicReference<@Nullable Term> seedingTerm = new AtomicReference<>();
-
-    // The restart backoff state is confined to the executor.
-    private long delayS;
-    private long failedNs;
 
     /**
      * Opens the group's broker.
@@ -88,6 +79,7 @@ public final class HostedGroup implements AutoCloseable {
                 node.environment()
                         .backgroundExecutor("group-" + options.group() + "-lives", TASKS_MAX);
         recovery = new StoreRecovery(node, executor, this::reopen);
+        backoff = new RestartBackoff(executor, node.environment().clock());
         try {
             start();
         } catch (RuntimeException e) {
@@ -193,6 +185,10 @@ public final class HostedGroup implements AutoCloseable {
     public synchronized void attach(ReplicationStrategy next) {
         strategies.add(next);
         if (broker != null) {
+            if (broker.failure().isDone()) {
+                // This strategy may replace the one that failed, as in the rollback of a plugin.
+                executor.execute(backoff::reset);
+            }
             broker.attach(next);
         }
     }
@@ -291,11 +287,8 @@ public final class HostedGroup implements AutoCloseable {
     }
 
     private void retry(Runnable attempt) {
-        long nowNs = node.environment().clock().monotonicNs();
-        delayS = nowNs - failedNs > STABLE_NS ? 1 : Math.clamp(2 * delayS, 1, DELAY_S_MAX);
-        failedNs = nowNs;
+        long delayS = backoff.schedule(attempt);
         LOG.warn("Group {} restarts on this node in {} s", options.group(), delayS);
-        executor.schedule(TimeUnit.SECONDS.toNanos(delayS), attempt);
     }
 
     private void report(@Nullable String reason) {
