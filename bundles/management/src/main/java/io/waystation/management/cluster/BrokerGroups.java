@@ -17,6 +17,7 @@ import io.waystation.management.connect.GroupReader;
 import io.waystation.management.feature.LocalNode;
 import io.waystation.management.state.Controller;
 import io.waystation.spi.GroupName;
+import io.waystation.spi.NodeId;
 
 import java.util.Comparator;
 import java.util.List;
@@ -293,9 +294,19 @@ public final class BrokerGroups {
                 Optional.of(String.join("+", planned.members())));
         return await(
                 planned.group(),
-                now -> now.members().equals(planned.members()),
+                now -> now.members().equals(planned.members()) && isRecorded(planned),
                 "The replicas of group %s are not on %s yet; the controller keeps retrying"
                         .formatted(planned.group(), planned.members()));
+    }
+
+    /** Returns whether the controller lists the planned members; under raft, they then vote. */
+    private boolean isRecorded(ReplicaChange planned) {
+        List<NodeId> members = planned.members().stream().map(NodeId::new).toList();
+        return controller
+                .view()
+                .map(view -> view.state().group(new GroupName(planned.group())))
+                .filter(group -> group.members().equals(members))
+                .isPresent();
     }
 
     /**

@@ -22,9 +22,11 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -230,13 +232,16 @@ public final class GroupReader {
 
     /**
      * Builds the state of a broker group that elects its own master. The controller's record
-     * provides only the group's members.
+     * provides only the group's members. Those include the desired ones, because a new or rebuilt
+     * replica is recorded only after it has become a voter.
      */
     static BrokerGroup selfElected(GroupRecord group, List<ReplicaFacts> reports) {
         ReplicaFacts authority = newest(reports);
         Map<String, ReplicaFacts> byNode = byNode(reports);
+        Set<NodeId> members = new LinkedHashSet<>(group.desiredMembers());
+        members.addAll(group.members());
         List<Replica> replicas = new ArrayList<>();
-        for (String member : names(group.members())) {
+        for (String member : names(members)) {
             boolean inSync = authority.inSync().contains(member);
             boolean isDrained = group.isDrained(new NodeId(member));
             replicas.add(
@@ -251,7 +256,7 @@ public final class GroupReader {
                 authority.strategy(),
                 text(authority.term()),
                 authority.master(),
-                names(group.members()),
+                names(members),
                 authority.inSync(),
                 authority.minInSync(),
                 Knowledge.SELF_ELECTED,

@@ -56,12 +56,17 @@ final class BrokerGroupTest {
     }
 
     private static GroupRecord record(Set<NodeId> inSync, Map<String, String> options) {
+        return record(List.of(N1, N2, N3), inSync, options);
+    }
+
+    private static GroupRecord record(
+            List<NodeId> members, Set<NodeId> inSync, Map<String, String> options) {
         ReplicaIdentity identity = new ReplicaIdentity("id", "disk", "boot", true, true);
         Registration registration =
                 new Registration(1, 1, new ReplicaReport(identity, LogEnd.EMPTY), identity, false);
         return new GroupRecord(
                 new GroupName("g1"),
-                List.of(N1, N2, N3),
+                members,
                 7,
                 TERM,
                 N1,
@@ -192,6 +197,36 @@ final class BrokerGroupTest {
                 "n3",
                 "n3 cannot become master of g1: it is not in sync; the in-sync replicas are n1,"
                         + " n2");
+    }
+
+    @Test
+    void raftReplicaRemainsAMemberWhileItIsRebuilt() {
+        BrokerGroup group = raftGroup(List.of(N1, N2), "n1+n2+n3");
+        assertEquals(List.of("n1", "n2", "n3"), group.members());
+        assertRefused(group, "n3", "n3 cannot become master of g1: it is not in sync");
+        assertEquals(List.of("n1", "n2", "n3", "n4"), ReplicaChange.adding(group, "n4").members());
+        assertTrue(ReplicaChange.removing(group, "n3").isPossible());
+    }
+
+    @Test
+    void rebuiltRaftReplicaCanBecomeMasterBeforeTheControllerRecordsIt() {
+        assertEquals(
+                Text.EMPTY, HandOver.of(raftGroup(List.of(N1, N3), "n1+n2+n3"), "n2").obstacle());
+    }
+
+    @Test
+    void leavingRaftReplicaRemainsAMemberWhileItVotes() {
+        assertEquals(List.of("n1", "n2", "n3"), raftGroup(List.of(N1, N2, N3), "n1+n2").members());
+    }
+
+    /** Returns a group whose master n1 reports that n2 is in sync. */
+    private static BrokerGroup raftGroup(List<NodeId> recordedVoters, String desired) {
+        return GroupReader.selfElected(
+                record(recordedVoters, Set.of(), Map.of("members", desired)),
+                List.of(
+                        report("n1", "master", 900),
+                        report("n2", "slave", 900),
+                        report("n3", "slave", 0)));
     }
 
     @Test
