@@ -9,7 +9,12 @@ public final class PreviousPackage {
 
     /** Writes the {@code .deb} and its checksums to a directory. */
     public static void buildDeb(Path output) throws IOException, InterruptedException {
-        Path script = Release.build("88fe64c6").tree().resolve("../../package.sh").normalize();
+        // An installed tree would not do, because it lacks the script.
+        Path script =
+                Release.build(Released.THIRD.commit())
+                        .tree()
+                        .resolve("../../package.sh")
+                        .normalize();
         ProcessBuilder command =
                 new ProcessBuilder(
                         script.toString(),

@@ -20,6 +20,10 @@ enum Released {
         this.level = level;
     }
 
+    String commit() {
+        return commit;
+    }
+
     /** Returns the highest feature level that the release supports. */
     int level() {
         return level;
