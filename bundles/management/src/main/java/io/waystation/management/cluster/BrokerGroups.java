@@ -294,16 +294,15 @@ public final class BrokerGroups {
                 Optional.of(String.join("+", planned.members())));
         return await(
                 planned.group(),
-                now -> now.members().equals(planned.members()) && isRecorded(planned),
+                now -> isRecorded(planned, now),
                 "The replicas of group %s are not on %s yet; the controller keeps retrying"
                         .formatted(planned.group(), planned.members()));
     }
 
     /** Returns whether the controller lists the planned members; under raft, they then vote. */
-    private boolean isRecorded(ReplicaChange planned) {
+    private static boolean isRecorded(ReplicaChange planned, GroupReader.Reading reading) {
         List<NodeId> members = planned.members().stream().map(NodeId::new).toList();
-        return controller
-                .view()
+        return Optional.ofNullable(reading.view())
                 .map(view -> view.state().group(new GroupName(planned.group())))
                 .filter(group -> group.members().equals(members))
                 .isPresent();
@@ -326,15 +325,17 @@ public final class BrokerGroups {
         }
         return await(
                 ordered.group(),
-                now -> now.master().equals(ordered.to()),
+                now -> find(now, ordered.group()).master().equals(ordered.to()),
                 "Group " + ordered.group() + " was not handed over");
     }
 
-    private BrokerGroup await(String group, Predicate<BrokerGroup> isDone, String timeoutMessage) {
-        BrokerGroup now = Polling.until(() -> current(group), isDone, CHANGE_NS_MAX);
+    private BrokerGroup await(
+            String group, Predicate<GroupReader.Reading> isDone, String timeoutMessage) {
+        GroupReader.Reading now = Polling.until(reader::read, isDone, CHANGE_NS_MAX);
+        BrokerGroup after = find(now, group);
         if (!isDone.test(now)) {
             throw new ManagementException(Reason.FAILED, timeoutMessage);
         }
-        return now;
+        return after;
     }
 }
