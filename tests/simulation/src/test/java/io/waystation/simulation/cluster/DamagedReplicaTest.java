@@ -54,6 +54,9 @@ class DamagedReplicaTest {
      */
     private static final int MESSAGES = 40;
 
+    /** After a flush, the cache keeps one block with the newest records. */
+    private static final int CACHE_BLOCK_BYTES = 1 << 20;
+
     private static final int PAGE_BYTES = 4096;
     private static final String PADDING = "x".repeat(70_000);
 
@@ -331,7 +334,7 @@ class DamagedReplicaTest {
         return "message " + message + ":";
     }
 
-    /** Flips one bit of a message, once it is in a sealed segment and no longer in memory. */
+    /** Flips one bit of a message, once it is in a segment and no longer in memory. */
     private void flipBit(NodeId node, int message) throws IOException {
         brokers.await(
                 "the last message in a segment",
@@ -340,6 +343,10 @@ class DamagedReplicaTest {
                                 && (Files.exists(
                                                 brokers.segments(node).getFirst().resolve("sealed"))
                                         || brokers.segments(node).size() == 1));
+        // A flush frees the cache only after it has written the segment and the state.
+        brokers.await(
+                "the older messages to leave the cache",
+                () -> brokers.disk(node).cachedBytes() <= CACHE_BLOCK_BYTES);
         for (Path segment : brokers.segments(node)) {
             Path file = segment.resolve("data.mdb");
             int at = indexOf(file, message);

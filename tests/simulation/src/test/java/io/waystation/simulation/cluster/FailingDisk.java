@@ -11,6 +11,7 @@ import io.waystation.spi.store.GroupStore;
 import io.waystation.spi.store.GroupStoreProvider;
 import io.waystation.spi.store.SnapshotAssembly;
 import io.waystation.spi.store.SnapshotLog;
+import io.waystation.store.lmdb.StoreCache;
 
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +38,8 @@ final class FailingDisk implements GroupStoreProvider {
 
     private final AtomicReference<@Nullable UnaryOperator<LogFrame>> corruption =
             new AtomicReference<>();
+
+    private volatile @Nullable GroupStore opened;
 
     FailingDisk(GroupStoreProvider delegate) {
         this.delegate = delegate;
@@ -66,7 +69,15 @@ final class FailingDisk implements GroupStoreProvider {
 
     @Override
     public GroupStore open(GroupName group, Path directory) {
-        return intercepted(GroupStore.class, delegate.open(group, directory));
+        GroupStore store = delegate.open(group, directory);
+        opened = store;
+        return intercepted(GroupStore.class, store);
+    }
+
+    /** Returns the size of the record cache of the store that was opened last. */
+    long cachedBytes() {
+        GroupStore store = opened;
+        return store == null ? 0 : StoreCache.bytesInUse(store);
     }
 
     @Override
