@@ -157,8 +157,10 @@ public final class ClientUserCommand extends CommandGroup {
             name = "create-many",
             description = {
                 "Creates client users with the same permissions, and prints their keys as CSV.",
-                "They are created 1,000 at a time. After an error, the printed users exist and the"
-                        + " others do not. To keep existing keys, use 'import rocketmq'."
+                "They are created 1,000 at a time. After an error, the printed users exist.",
+                "After a timeout or a lost connection, the next 1,000 may exist too:",
+                "check with 'client-user list', and get new keys with 'client-user rotate-key'.",
+                "To keep existing keys, use 'import rocketmq'."
             })
     static final class CreateMany extends ConsoleCommand {
         private static final int BATCH_USERS = 1_000;
