@@ -40,7 +40,7 @@ final class TopologyConsoleTest {
         Browser.assumeInstalled();
         try (ThreeNodes nodes = new ThreeNodes("sync", Map.of())) {
             startWithOneConsole(nodes);
-            assertEquals(0, nodes.execute("n1", "topic", "create", "orders").code());
+            nodes.run("n1", "topic", "create", "orders");
             String nameServers = nodes.cluster().nameServers();
             try (Browser browser = Browser.open(consoleUrl(nodes.home("n1")), "en-US");
                     AcknowledgedMessages messages =

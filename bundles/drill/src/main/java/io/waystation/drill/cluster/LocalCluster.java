@@ -69,8 +69,12 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     private StatusReader newReader(Duration timeout) {
+        return newReader(file.nameServers(), timeout);
+    }
+
+    private StatusReader newReader(String nameServers, Duration timeout) {
         return new StatusReader(
-                file.nameServers(), file.nodes().getFirst()::clientKeys, clientTls(), timeout);
+                nameServers, file.nodes().getFirst()::clientKeys, clientTls(), timeout);
     }
 
     /**
@@ -217,7 +221,7 @@ public final class LocalCluster implements AutoCloseable {
 
     /**
      * Starts the nodes that are not running, and waits until all nodes are ready and every group
-     * has a writable master.
+     * has a writable master that clients find through any name server.
      */
     public void start(Duration timeout) {
         start(file.nodes().stream().map(ClusterNode::name).toList(), timeout);
@@ -225,6 +229,7 @@ public final class LocalCluster implements AutoCloseable {
         if (plan().sites() != SiteLayout.ONE) {
             awaiter.await(timeout, new LinkProbe(file)::problem);
         }
+        awaitRoutes(timeout);
     }
 
     /** Starts each named node that is not running, and waits until all named nodes are ready. */
@@ -538,6 +543,18 @@ public final class LocalCluster implements AutoCloseable {
 
     private void awaitReady(List<ClusterNode> nodes, Duration timeout) {
         awaiter.await(timeout, () -> describePending(nodes, NodeLauncher::isReady, "ready"));
+    }
+
+    /** A client picks its name server at random, and each learns of a master at its own time. */
+    private void awaitRoutes(Duration timeout) {
+        for (ClusterNode node : file.nodes()) {
+            if (node.isWitness() || node.state() != ProcessState.RUNNING) {
+                continue;
+            }
+            try (StatusReader nameServer = newReader(node.nameServer(), POLL_TIMEOUT)) {
+                awaiter.await(timeout, () -> nameServer.routeProblem(plan()));
+            }
+        }
     }
 
     private void awaitExit(List<ClusterNode> nodes, Duration timeout) {

@@ -2,10 +2,12 @@ package io.waystation.drill.cluster;
 
 import io.waystation.client.Admin;
 import io.waystation.client.ClientOptions;
+import io.waystation.client.Failure;
 import io.waystation.client.Waystation;
 import io.waystation.client.WaystationException;
 import io.waystation.spi.status.BrokerStatus;
 import io.waystation.wire.Credentials;
+import io.waystation.wire.body.BrokerData;
 import io.waystation.wire.net.TlsOptions;
 
 import java.io.IOException;
@@ -23,9 +25,12 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 
-/** Queries the status of all replicas in parallel. Thread-safe. */
+/** Queries the status of all replicas in parallel, and the routes to them. Thread-safe. */
 final class StatusReader implements AutoCloseable {
 
+    private static final long MASTER_ID = 0;
+
+    private final String nameServers;
     private final Supplier<Path> keys;
     private volatile Optional<Credentials> credentials;
     private final Waystation client;
@@ -40,6 +45,7 @@ final class StatusReader implements AutoCloseable {
      */
     StatusReader(String nameServers, Supplier<Path> keys, TlsOptions tls, Duration timeout) {
         int timeoutMs = Math.toIntExact(timeout.toMillis());
+        this.nameServers = nameServers;
         this.keys = keys;
         credentials = read(keys.get());
         client =
@@ -101,6 +107,31 @@ final class StatusReader implements AutoCloseable {
             }
         }
         return digests;
+    }
+
+    /**
+     * Describes a group for which the name server would give clients no master, or returns an empty
+     * string if there is none.
+     */
+    String routeProblem(ClusterPlan plan) {
+        try {
+            Map<String, BrokerData> routes = client.admin().cluster().brokers();
+            for (ClusterPlan.Group group : plan.placement()) {
+                BrokerData route = routes.get(group.name());
+                if (route == null || !route.addresses().containsKey(MASTER_ID)) {
+                    return "name server " + nameServers + " knows no master of " + group.name();
+                }
+            }
+            return "";
+        } catch (WaystationException e) {
+            // Clients also skip a node that runs no name server.
+            return e.failure() == Failure.UNAVAILABLE
+                    ? ""
+                    : "the routes of name server "
+                            + nameServers
+                            + " are unknown: "
+                            + e.getMessage();
+        }
     }
 
     private static String brokerAddress(ClusterFile cluster, ClusterNode node, int group) {

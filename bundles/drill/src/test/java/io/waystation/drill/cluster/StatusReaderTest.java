@@ -1,6 +1,7 @@
 package io.waystation.drill.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.wire.net.TlsOptions;
 
@@ -31,6 +32,28 @@ final class StatusReaderTest {
             assertEquals("down", role(node));
         } finally {
             process.destroyForcibly();
+        }
+    }
+
+    @Test
+    void aSilentNameServerIsAProblemButAnAbsentOneIsNot(@TempDir Path home) throws IOException {
+        String address;
+        try (ServerSocket silent = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
+            address = ClusterNode.LOOPBACK + ":" + silent.getLocalPort();
+            String problem = routeProblem(address, home);
+            assertTrue(problem.contains(address + " are unknown"), problem);
+        }
+        assertEquals("", routeProblem(address, home));
+    }
+
+    private static String routeProblem(String nameServer, Path home) {
+        try (StatusReader reader =
+                new StatusReader(
+                        nameServer,
+                        () -> home.resolve("keys"),
+                        TlsOptions.disabled(),
+                        Duration.ofSeconds(2))) {
+            return reader.routeProblem(new ClusterPlan(1, 1, "sync", Map.of()));
         }
     }
 
