@@ -23,7 +23,7 @@ record Availability(ClusterPlan plan) {
                 "no writable master: ",
                 status,
                 (site, group) ->
-                        inSync(site, group) >= Math.min(IN_SYNC_MIN, group.nodes().size()));
+                        inSync(site, group) >= Math.min(IN_SYNC_MIN, replicas(site, group)));
     }
 
     /**
@@ -35,9 +35,14 @@ record Availability(ClusterPlan plan) {
                 "not in sync: ",
                 status,
                 (site, group) ->
-                        inSync(site, group) >= group.nodes().size()
+                        inSync(site, group) >= replicas(site, group)
                                 && site.replicas(group.name()).stream()
                                         .noneMatch(ReplicaStatus::isSilent));
+    }
+
+    /** Counts the planned replicas and those on added nodes. */
+    private static int replicas(ClusterStatus status, ClusterPlan.Group group) {
+        return Math.max(group.nodes().size(), status.replicas(group.name()).size());
     }
 
     private static int inSync(ClusterStatus status, ClusterPlan.Group group) {

@@ -22,8 +22,9 @@ import java.util.stream.Stream;
  * the cluster's directory.
  *
  * @param secret the shared secret of the nodes
+ * @param addedNodes how many nodes at the end of the list were added to the running cluster
  */
-record ClusterFile(ClusterPlan plan, String secret, List<ClusterNode> nodes) {
+record ClusterFile(ClusterPlan plan, String secret, List<ClusterNode> nodes, int addedNodes) {
 
     private static final ObjectMapper JSON =
             new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT);
@@ -37,6 +38,10 @@ record ClusterFile(ClusterPlan plan, String secret, List<ClusterNode> nodes) {
 
     ClusterFile {
         nodes = List.copyOf(nodes);
+    }
+
+    ClusterFile(ClusterPlan plan, String secret, List<ClusterNode> nodes) {
+        this(plan, secret, nodes, 0);
     }
 
     static Path in(Path directory) {
@@ -67,7 +72,11 @@ record ClusterFile(ClusterPlan plan, String secret, List<ClusterNode> nodes) {
                             json.required("strategy").asText(),
                             settings,
                             sites);
-            return new ClusterFile(plan, json.required("secret").asText(), nodes);
+            return new ClusterFile(
+                    plan,
+                    json.required("secret").asText(),
+                    nodes,
+                    json.path("addedNodes").asInt(0));
         } catch (IOException | IllegalArgumentException e) {
             throw new ClusterException(file + " cannot be read: " + e.getMessage(), e);
         }
@@ -92,7 +101,7 @@ record ClusterFile(ClusterPlan plan, String secret, List<ClusterNode> nodes) {
     void write(Path directory) {
         ObjectNode json = JSON.createObjectNode();
         json.put("strategy", plan.strategy()).put("groups", plan.groups()).put("secret", secret);
-        json.put("sites", plan.sites().name());
+        json.put("sites", plan.sites().name()).put("addedNodes", addedNodes);
         ObjectNode settings = json.putObject("settings");
         plan.sortedSettings().forEach(settings::put);
         ArrayNode list = json.putArray("nodes");
@@ -132,14 +141,24 @@ record ClusterFile(ClusterPlan plan, String secret, List<ClusterNode> nodes) {
                 secret,
                 nodes.stream()
                         .map(node -> node.name().equals(changed.name()) ? changed : node)
-                        .toList());
+                        .toList(),
+                addedNodes);
+    }
+
+    /** Returns the plan without the added nodes, because adding a node moves no replica. */
+    ClusterPlan initialPlan() {
+        return addedNodes == 0 ? plan : plan.withNodes(plan.nodes() - addedNodes);
+    }
+
+    boolean isAdded(String name) {
+        return nodes.indexOf(node(name)) >= nodes.size() - addedNodes;
     }
 
     /** Returns a copy of this cluster state with an additional node, which has no replicas yet. */
     ClusterFile withAddedNode(ClusterNode node) {
         List<ClusterNode> more = new ArrayList<>(nodes);
         more.add(node);
-        return new ClusterFile(plan.withNodes(more.size()), secret, more);
+        return new ClusterFile(plan.withNodes(more.size()), secret, more, addedNodes + 1);
     }
 
     /**

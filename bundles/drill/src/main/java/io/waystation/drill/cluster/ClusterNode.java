@@ -108,9 +108,16 @@ record ClusterNode(
 
     /** Signs in to the node's HTTP API; the caller closes the session. */
     ApiClient api(ClusterPlan plan) {
-        boolean isSecure = Boolean.parseBoolean(plan.sortedSettings().get("console.tls"));
+        boolean isSecure =
+                Boolean.parseBoolean(plan.sortedSettings().get("console.tls")) || announcesHttps();
         return ApiClient.local(
                 (isSecure ? "https://" : "http://") + console(), home.resolve("data"), API_TIMEOUT);
+    }
+
+    /** A console that listens beyond loopback uses HTTPS without being configured to. */
+    private boolean announcesHttps() {
+        return Files.exists(output())
+                && NodeLauncher.consoleUrl(output()).orElse("").startsWith("https:");
     }
 
     private String address(int port) {

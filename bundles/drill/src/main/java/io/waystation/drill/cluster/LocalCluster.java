@@ -241,13 +241,13 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     /**
-     * Starts an additional node, which joins through the first node, and waits until it is ready.
-     * The new node has no replica and is not a controller voter. The settings of the other nodes
-     * are unchanged.
+     * Starts an additional node, which joins through the first node, and waits until every running
+     * node that has a console is connected to it. The new node has no replica and is not a
+     * controller voter. The settings of the other nodes are unchanged.
      *
      * @return the name of the new node
      * @throws ClusterException if the cluster has two sites, or consists of standalone nodes (the
-     *     {@code single} strategy)
+     *     {@code single} strategy); on timeout, after which the node keeps trying to join
      */
     public String add(Duration timeout) {
         return add(OptionalInt.empty(), timeout);
@@ -273,6 +273,7 @@ public final class LocalCluster implements AutoCloseable {
             launch(node);
             awaitReady(List.of(file.node(name)), timeout);
         }
+        awaiter.await(timeout, new JoinProbe(file, name)::problem);
         return name;
     }
 
@@ -282,7 +283,7 @@ public final class LocalCluster implements AutoCloseable {
      * @return the cluster status at that moment; a master may have changed since
      */
     public ClusterStatus awaitMasters(Duration timeout) {
-        Availability availability = new Availability(plan());
+        Availability availability = new Availability(file.initialPlan());
         ClusterStatus[] latest = {status()};
         awaiter.await(
                 timeout,
@@ -295,7 +296,7 @@ public final class LocalCluster implements AutoCloseable {
 
     /** Waits until every group has a master and all its replicas are in sync. */
     public void awaitInSync(Duration timeout) {
-        Availability availability = new Availability(plan());
+        Availability availability = new Availability(file.initialPlan());
         awaiter.await(timeout, () -> availability.notInSync(status()));
     }
 

@@ -8,6 +8,7 @@ import io.waystation.client.Waystation;
 import io.waystation.drill.cluster.ClusterException;
 import io.waystation.drill.cluster.ClusterPlan;
 import io.waystation.drill.cluster.LocalCluster;
+import io.waystation.drill.cluster.ReplicaStatus;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -17,8 +18,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 
-/** Tests that the start of a local cluster ends only when clients can find every master. */
+/** Tests that a local cluster reports a start or a join only once it has taken effect. */
 @Tag("full")
 @Tag("cluster")
 final class ClusterStartTest {
@@ -46,5 +49,51 @@ final class ClusterStartTest {
                 assertEquals(3, client.admin().cluster().masters().size());
             }
         }
+    }
+
+    @Test
+    void doesNotReportAJoinWhileTheFirstNodeIsDown() {
+        try (ThreeNodes nodes = ThreeNodes.beginningWithOne(Map.of("broker.minInSync", "1"))) {
+            LocalCluster cluster = nodes.cluster();
+            cluster.start(ThreeNodes.LIMIT);
+            cluster.kill("n1");
+
+            String error =
+                    assertThrows(ClusterException.class, () -> cluster.add(Duration.ofSeconds(30)))
+                            .getMessage();
+            assertTrue(error.contains("n2 runs, but its join is not confirmed"), error);
+
+            cluster.start(ThreeNodes.LIMIT);
+            String added = cluster.add(ThreeNodes.LIMIT);
+            nodes.run("n2", "broker-group", "add-replica", ThreeNodes.GROUP, added);
+        }
+    }
+
+    @Test
+    void restartsAGrownClusterWithTheReplicasThatItHas() {
+        try (ThreeNodes nodes = new ThreeNodes(2, "sync", Map.of("console.address", "0.0.0.0"))) {
+            LocalCluster cluster = nodes.cluster();
+            cluster.start(ThreeNodes.LIMIT);
+            String added = cluster.add(ThreeNodes.LIMIT);
+            assertEquals(Set.of("n1", "n2", "n3"), hosts(cluster, "g2"));
+
+            nodes.run(added, "broker-group", "add-replica", "g2", added);
+            cluster.handOver("g2", added, ThreeNodes.LIMIT);
+            assertEquals(Set.of("n1", "n2", "n3", added), hosts(cluster, "g2"));
+
+            try (LocalCluster reopened =
+                    LocalCluster.open(
+                            nodes.home("n1").getParent(), Path.of("unused"), System.out::println)) {
+                assertEquals(Set.of("n1", "n2", "n3"), hosts(reopened, "g1"));
+                assertEquals(hosts(cluster, "g2"), hosts(reopened, "g2"));
+            }
+            cluster.restartRolling(ThreeNodes.LIMIT);
+        }
+    }
+
+    private static Set<String> hosts(LocalCluster cluster, String group) {
+        return cluster.status(ThreeNodes.LIMIT).replicas(group).stream()
+                .map(ReplicaStatus::node)
+                .collect(Collectors.toSet());
     }
 }

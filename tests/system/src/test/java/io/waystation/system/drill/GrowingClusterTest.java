@@ -34,13 +34,6 @@ final class GrowingClusterTest {
                 load.awaitMore();
                 for (String node : OTHERS) {
                     assertEquals(node, nodes.cluster().add(ThreeNodes.LIMIT));
-                    nodes.await(
-                            FIRST + " lists " + node,
-                            () ->
-                                    nodes.query(FIRST, "node", "list")
-                                            .findValuesAsText("id")
-                                            .contains(node));
-                    nodes.awaitStable(FIRST);
                     nodes.run(FIRST, "broker-group", "add-replica", ThreeNodes.GROUP, node);
                     nodes.await(node + " is in sync", () -> inSync(nodes).contains(node));
                 }

@@ -261,11 +261,13 @@ public final class LocalClusterCommand extends CommandGroup {
         @Override
         void run(LocalCluster cluster) {
             String node = cluster.add(firstPort(), timeout());
+            // Only nodes with a console are asked to confirm the join.
+            String outcome = cluster.consoleUrl(node).isPresent() ? "joined" : "started";
             out().printf(
-                            "%s: has joined, and holds no messages yet. To give it a replica of a"
+                            "%s: has %s, and holds no messages yet. To give it a replica of a"
                                 + " broker group:%n  waystation broker-group add-replica GROUP %s"
                                 + " --home %s%n",
-                            node, node, directory().resolve(node));
+                            node, outcome, node, directory().resolve(node));
         }
     }
 
@@ -371,13 +373,28 @@ public final class LocalClusterCommand extends CommandGroup {
                         "inSync",
                         "committed");
         for (NodeStatus node : cluster.status(STATUS_TIMEOUT).nodes()) {
+            String controller = node.node().equals(leader) ? "leads" : "-";
+            if (node.replicas().isEmpty()) {
+                table.row(
+                        node.node(),
+                        node.state(),
+                        node.pid(),
+                        node.nameserver(),
+                        controller,
+                        "-",
+                        "-",
+                        "-",
+                        0,
+                        "",
+                        0);
+            }
             for (ReplicaStatus replica : node.replicas()) {
                 table.row(
                         node.node(),
                         node.state(),
                         node.pid(),
                         node.nameserver(),
-                        node.node().equals(leader) ? "leads" : "-",
+                        controller,
                         replica.group(),
                         replica.broker(),
                         replica.role(),
