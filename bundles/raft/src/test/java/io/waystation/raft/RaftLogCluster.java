@@ -9,11 +9,16 @@ import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.EntryKind;
 import io.waystation.spi.log.FrameKind;
 import io.waystation.spi.log.LogFrame;
+import io.waystation.spi.log.LogMeta;
+import io.waystation.spi.log.MessageLog;
 import io.waystation.spi.store.GroupStore;
 import io.waystation.spi.store.StateChanges;
 
 import org.jspecify.annotations.Nullable;
 
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -153,7 +158,7 @@ final class RaftLogCluster implements AutoCloseable {
         network.close();
     }
 
-    /** A gate that blocks a member in its commit callback, to simulate a stall. */
+    /** A gate that blocks one of a member's threads, to simulate a stall. */
     static final class Stall {
         private final CountDownLatch released = new CountDownLatch(1);
         private volatile boolean isArmed;
@@ -191,6 +196,7 @@ final class RaftLogCluster implements AutoCloseable {
         private final List<String> applied = new ArrayList<>();
         private final BatchBuilder builder = new BatchBuilder(4096);
         private final Stall stall = new Stall();
+        private final Stall voteStall = new Stall();
         private final AtomicInteger resumptions = new AtomicInteger();
         private final AtomicInteger stops = new AtomicInteger();
         private volatile boolean isUpToDate = true;
@@ -215,9 +221,50 @@ final class RaftLogCluster implements AutoCloseable {
                                             voters,
                                             Term.NONE,
                                             0,
-                                            store.log(),
+                                            withVoteStall(store.log()),
                                             memberTimes),
                                     this);
+        }
+
+        private MessageLog withVoteStall(MessageLog log) {
+            LogMeta meta =
+                    new LogMeta() {
+                        @Override
+                        public byte @Nullable [] get(String name) {
+                            return log.meta().get(name);
+                        }
+
+                        @Override
+                        public void put(String name, byte[] value) {
+                            voteStall.pass();
+                            log.meta().put(name, value);
+                        }
+                    };
+            InvocationHandler handler =
+                    (_, method, arguments) -> {
+                        try {
+                            return method.getName().equals("meta")
+                                    ? meta
+                                    : method.invoke(log, arguments);
+                        } catch (InvocationTargetException e) {
+                            throw e.getCause();
+                        }
+                    };
+            return (MessageLog)
+                    Proxy.newProxyInstance(
+                            MessageLog.class.getClassLoader(),
+                            new Class<?>[] {MessageLog.class},
+                            handler);
+        }
+
+        /** Stalls this member when it next stores its term or vote, as a slow disk does. */
+        Stall stallVote() {
+            voteStall.isArmed = true;
+            return voteStall;
+        }
+
+        RaftLog raft() {
+            return raft;
         }
 
         NodeId id() {

@@ -2,7 +2,9 @@ package io.waystation.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.raft.RaftLogCluster.LogMember;
@@ -21,9 +23,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
+import java.util.Set;
 
 /**
  * Tests a {@link RaftLog} with three members. The test applies commits to real stores, as a broker
@@ -48,6 +53,37 @@ class RaftLogTest {
                             members.network().transport(new NodeId("n1")), SmallStores.PROVIDER);
             assertEquals(OptionalInt.of(0), logs.memberNumber(log, Term.NONE));
             assertFalse(logs.hasVoted(log));
+        }
+    }
+
+    /** The broker polls on the thread that also has to give up the master role. */
+    @Test
+    void aFormerLeaderAnswersQueriesWhileItStoresItsVote(@TempDir Path directory) {
+        try (RaftLogCluster members = new RaftLogCluster(directory)) {
+            members.write("a");
+            LogMember former = members.leader();
+            RaftLog raft = former.raft();
+            RaftLogCluster.await(
+                    () ->
+                            members.all().stream()
+                                    .allMatch(each -> former.id().equals(each.raft().leader())));
+            Stall fsync = former.stallVote();
+            try {
+                assertTrue(former.handOver(null));
+                RaftLogCluster.await(() -> fsync.isStalled() && former.term() == 0);
+                assertTimeoutPreemptively(
+                        Duration.ofSeconds(30),
+                        () -> {
+                            assertNull(raft.leader());
+                            assertNull(raft.members());
+                            assertEquals(Set.of(), raft.replicatedTo(1));
+                            assertEquals(Map.of(), raft.followers());
+                            assertEquals(Set.of(), raft.missingAtElection());
+                        });
+            } finally {
+                fsync.release();
+            }
+            RaftLogCluster.await(() -> members.leader().id().equals(raft.leader()));
         }
     }
 

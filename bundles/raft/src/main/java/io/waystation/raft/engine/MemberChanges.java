@@ -2,6 +2,7 @@ package io.waystation.raft.engine;
 
 import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Status;
+import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.Task;
@@ -29,6 +30,7 @@ final class MemberChanges {
 
     private final NodeImpl node;
     private final AtomicBoolean isChanging = new AtomicBoolean();
+    private volatile RaftMembers lastRead = PeerIds.members(new Configuration());
 
     MemberChanges(NodeImpl node) {
         this.node = node;
@@ -36,12 +38,26 @@ final class MemberChanges {
 
     /** Returns the membership as specified by {@link io.waystation.raft.RaftLog#members}. */
     @Nullable RaftMembers members() {
-        return node.isLeader() && !isChanging.get() ? current() : null;
+        return isLeader() && !isChanging.get() ? current() : null;
     }
 
     /** Returns this member's current configuration, which may be uncommitted. */
     RaftMembers current() {
-        return PeerIds.members(node.getCurrentConf());
+        RaftMembers now = PeerIds.members(node.getCurrentConf());
+        lastRead = now;
+        return now;
+    }
+
+    /**
+     * Returns the current configuration on a leader, and otherwise the last one read. This avoids
+     * SOFAJRaft's lock, which a former leader holds while it fsyncs its new term and vote.
+     */
+    RaftMembers lastKnown() {
+        return isLeader() ? current() : lastRead;
+    }
+
+    private boolean isLeader() {
+        return node.isLeader(/* blocking= */ false);
     }
 
     /**

@@ -242,8 +242,7 @@ final class SofaMember implements GroupChannel.ConnectionListener, AutoCloseable
         setElectionTimeout(suspectTimeoutMs(), 0);
     }
 
-    /** Implements {@link io.waystation.raft.RaftLog#leader}. */
-    @Nullable NodeId leader() {
+    private @Nullable NodeId leader() {
         PeerId leader = node.getLeaderId();
         return leader == null ? null : PeerIds.node(leader);
     }

@@ -86,6 +86,9 @@ final class SofaRaftLog extends StateMachineAdapter implements RaftLog {
 
     private int inFlight;
 
+    /** The leader according to SOFAJRaft's callbacks. Querying it would wait for a vote's fsync. */
+    private volatile @Nullable NodeId leader;
+
     SofaRaftLog(
             RaftLogOptions options,
             RaftLogListener listener,
@@ -263,12 +266,12 @@ final class SofaRaftLog extends StateMachineAdapter implements RaftLog {
 
     @Override
     public @Nullable NodeId leader() {
-        return member.leader();
+        return leader;
     }
 
     @Override
     public Set<NodeId> replicatedTo(long index) {
-        return matchIndexes(member.changes().current().voters().stream())
+        return matchIndexes(member.changes().lastKnown().voters().stream())
                 .filter(voter -> voter.getValue() >= index)
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toCollection(TreeSet::new));
@@ -276,7 +279,7 @@ final class SofaRaftLog extends StateMachineAdapter implements RaftLog {
 
     @Override
     public Map<NodeId, Long> followers() {
-        return matchIndexes(member.changes().current().all())
+        return matchIndexes(member.changes().lastKnown().all())
                 .filter(holder -> !holder.getKey().equals(options.self().node()))
                 .filter(follower -> follower.getValue() > 0)
                 .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
@@ -326,6 +329,7 @@ final class SofaRaftLog extends StateMachineAdapter implements RaftLog {
     @Override
     public void onLeaderStart(long term) {
         super.onLeaderStart(term);
+        leader = options.self().node();
         synchronized (this) {
             leadingTerm = term;
         }
@@ -335,6 +339,7 @@ final class SofaRaftLog extends StateMachineAdapter implements RaftLog {
     @Override
     public void onLeaderStop(Status status) {
         super.onLeaderStop(status);
+        leader = null;
         synchronized (this) {
             stopLeading();
         }
@@ -342,10 +347,16 @@ final class SofaRaftLog extends StateMachineAdapter implements RaftLog {
 
     @Override
     public void onStartFollowing(LeaderChangeContext context) {
-        NodeId leader = PeerIds.node(context.getLeaderId().getEndpoint());
+        NodeId followed = PeerIds.node(context.getLeaderId().getEndpoint());
+        leader = followed;
         synchronized (this) {
-            listener.following(leader, context.getTerm());
+            listener.following(followed, context.getTerm());
         }
+    }
+
+    @Override
+    public void onStopFollowing(LeaderChangeContext context) {
+        leader = null;
     }
 
     /**
@@ -368,6 +379,7 @@ final class SofaRaftLog extends StateMachineAdapter implements RaftLog {
 
     @Override
     public void onError(RaftException error) {
+        leader = null;
         listener.failed(
                 new WaystationException(
                         Category.FATAL,
