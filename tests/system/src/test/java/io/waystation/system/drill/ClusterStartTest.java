@@ -82,8 +82,7 @@ final class ClusterStartTest {
             assertEquals(Set.of("n1", "n2", "n3", added), hosts(cluster, "g2"));
 
             try (LocalCluster reopened =
-                    LocalCluster.open(
-                            nodes.home("n1").getParent(), Path.of("unused"), System.out::println)) {
+                    LocalCluster.open(nodes.home("n1").getParent(), Path.of("unused"), _ -> {})) {
                 assertEquals(Set.of("n1", "n2", "n3"), hosts(reopened, "g1"));
                 assertEquals(hosts(cluster, "g2"), hosts(reopened, "g2"));
             }
