@@ -7,7 +7,7 @@ import java.util.stream.Collectors;
 /**
  * Checks whether the broker groups of a cluster are available.
  *
- * @param plan the expected nodes and groups
+ * @param plan the expected sites and groups
  */
 record Availability(ClusterPlan plan) {
 
@@ -40,9 +40,9 @@ record Availability(ClusterPlan plan) {
                                         .noneMatch(ReplicaStatus::isSilent));
     }
 
-    /** Counts the planned replicas and those on added nodes. */
+    /** Returns at least 1, so that a group without any replica does not count as available. */
     private static int replicas(ClusterStatus status, ClusterPlan.Group group) {
-        return Math.max(group.nodes().size(), status.replicas(group.name()).size());
+        return Math.max(1, status.replicas(group.name()).size());
     }
 
     private static int inSync(ClusterStatus status, ClusterPlan.Group group) {

@@ -150,10 +150,6 @@ record ClusterFile(ClusterPlan plan, String secret, List<ClusterNode> nodes, int
         return addedNodes == 0 ? plan : plan.withNodes(plan.nodes() - addedNodes);
     }
 
-    boolean isAdded(String name) {
-        return nodes.indexOf(node(name)) >= nodes.size() - addedNodes;
-    }
-
     /** Returns a copy of this cluster state with an additional node, which has no replicas yet. */
     ClusterFile withAddedNode(ClusterNode node) {
         List<ClusterNode> more = new ArrayList<>(nodes);

@@ -6,8 +6,10 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 
 /**
  * A node of a local cluster.
@@ -67,6 +69,21 @@ record ClusterNode(
 
     boolean isRunning() {
         return state() != ProcessState.ENDED;
+    }
+
+    /**
+     * Returns whether the node has a replica of a group, also while it is down. As at the node's
+     * own start, the members that it has stored override the initial ones.
+     */
+    boolean hosts(ClusterPlan.Group initial) {
+        Path stored = home.resolve("data").resolve("groups").resolve(initial.name() + ".members");
+        try {
+            return List.of(Files.readString(stored).strip().split("\\+", -1)).contains(name);
+        } catch (NoSuchFileException unchanged) {
+            return initial.nodes().contains(name);
+        } catch (IOException e) {
+            throw new ClusterException("Cannot read " + stored + ": " + e, e);
+        }
     }
 
     String nameServer() {

@@ -5,13 +5,29 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.waystation.apiclient.ApiClient;
 import io.waystation.apiclient.ApiException;
 
+import java.time.Duration;
+
 /** Checks through the HTTP API whether an added node has joined its local cluster. */
 record JoinProbe(ClusterFile cluster, String added) {
     /**
-     * Returns the reason why the join is not confirmed yet, or an empty string once every running
-     * node that has a console confirms it.
+     * Waits until every running node that has a console confirms the join.
+     *
+     * @throws ClusterException on timeout, or if the added node has exited
      */
-    String problem() {
+    void await(Awaiter awaiter, Duration timeout) {
+        try {
+            awaiter.await(timeout, this::problem);
+        } catch (ClusterException e) {
+            String next =
+                    cluster.node(added).isRunning()
+                            ? "It keeps trying to join"
+                            : "Start it with 'local-cluster start'";
+            throw new ClusterException(
+                    e.getMessage() + ". " + next + "; repeating 'add' would add another node.", e);
+        }
+    }
+
+    private String problem() {
         if (!cluster.node(added).isRunning()) {
             throw new ClusterException(added + " exited before it joined; see its log");
         }

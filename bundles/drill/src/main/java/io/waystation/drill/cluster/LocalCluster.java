@@ -273,7 +273,7 @@ public final class LocalCluster implements AutoCloseable {
             launch(node);
             awaitReady(List.of(file.node(name)), timeout);
         }
-        awaiter.await(timeout, new JoinProbe(file, name)::problem);
+        new JoinProbe(file, name).await(awaiter, timeout);
         return name;
     }
 
@@ -283,7 +283,7 @@ public final class LocalCluster implements AutoCloseable {
      * @return the cluster status at that moment; a master may have changed since
      */
     public ClusterStatus awaitMasters(Duration timeout) {
-        Availability availability = new Availability(file.initialPlan());
+        Availability availability = new Availability(plan());
         ClusterStatus[] latest = {status()};
         awaiter.await(
                 timeout,
@@ -296,7 +296,7 @@ public final class LocalCluster implements AutoCloseable {
 
     /** Waits until every group has a master and all its replicas are in sync. */
     public void awaitInSync(Duration timeout) {
-        Availability availability = new Availability(file.initialPlan());
+        Availability availability = new Availability(plan());
         awaiter.await(timeout, () -> availability.notInSync(status()));
     }
 

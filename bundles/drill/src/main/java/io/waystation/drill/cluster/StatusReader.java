@@ -83,16 +83,12 @@ final class StatusReader implements AutoCloseable {
         for (ClusterNode node : cluster.nodes()) {
             List<ClusterPlan.Group> groups = cluster.initialPlan().placement(node.site());
             for (int i = 0; i < groups.size(); i++) {
-                if (groups.get(i).nodes().contains(node.name()) || cluster.isAdded(node.name())) {
+                if (node.hosts(groups.get(i))) {
                     queries.add(query(node, groups.get(i).name(), brokerAddress(cluster, node, i)));
                 }
             }
         }
-        List<ReplicaStatus> results = queries.stream().map(CompletableFuture::join).toList();
-        List<ReplicaStatus> replicas =
-                results.stream()
-                        .filter(each -> !cluster.isAdded(each.node()) || isObserved(each, results))
-                        .toList();
+        List<ReplicaStatus> replicas = queries.stream().map(CompletableFuture::join).toList();
         return new ClusterStatus(
                 cluster.nodes().stream().map(node -> status(node, replicas)).toList());
     }
@@ -136,14 +132,6 @@ final class StatusReader implements AutoCloseable {
                             + " are unknown: "
                             + e.getMessage();
         }
-    }
-
-    /** Returns whether a replica responds itself, or another one reports it as in sync. */
-    private static boolean isObserved(ReplicaStatus replica, List<ReplicaStatus> all) {
-        return !replica.isSilent()
-                || all.stream()
-                        .filter(other -> other.group().equals(replica.group()))
-                        .anyMatch(other -> other.inSync().contains(replica.node()));
     }
 
     private static String brokerAddress(ClusterFile cluster, ClusterNode node, int group) {

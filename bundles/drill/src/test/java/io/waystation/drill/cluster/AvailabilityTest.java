@@ -21,7 +21,9 @@ class AvailabilityTest {
                         status(replica("n1", "slave", 3), replica("n2", "down", 0))));
         assertEquals(
                 "no writable master: g1",
-                availability.notWritable(status(replica("n1", "master", 3, "n1"))));
+                availability.notWritable(
+                        status(replica("n1", "master", 3, "n1"), replica("n2", "down", 0))));
+        assertEquals("no writable master: g1", availability.notWritable(status()));
         assertEquals("", availability.notWritable(status(replica("n1", "master", 3, "n1", "n2"))));
     }
 
@@ -45,7 +47,13 @@ class AvailabilityTest {
                 availability.notInSync(status(master, slave, replica("n3", "down", 0))));
         assertEquals(
                 "not in sync: g1",
-                availability.notInSync(status(replica("n1", "master", 3, "n1", "n2"), slave)));
+                availability.notInSync(status(replica("n1", "master", 3, "n1"), slave)));
+    }
+
+    @Test
+    void doesNotWaitForARemovedReplica() {
+        ReplicaStatus master = replica("n1", "master", 3, "n1", "n2");
+        assertEquals("", availability.notInSync(status(master, replica("n2", "slave", 3))));
     }
 
     private static ReplicaStatus replica(String node, String role, long term, String... inSync) {

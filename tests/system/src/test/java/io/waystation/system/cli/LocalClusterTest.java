@@ -89,6 +89,25 @@ final class LocalClusterTest {
         assertTrue(nowhere.err().contains("No cluster in"), nowhere::err);
     }
 
+    @Test
+    void anAddedNodeWithoutAConsoleIsReportedAsStartedAndListed() throws Exception {
+        Outcome started =
+                start(
+                        "start",
+                        "--nodes=1",
+                        "--groups=1",
+                        "--strategy=sync",
+                        "-Dbroker.minInSync=1",
+                        "-Dnode.roles=nameserver,broker");
+        assertEquals(0, started.code(), started::err);
+
+        Outcome added = start("add");
+
+        assertTrue(added.out().startsWith("n2: has started"), added::toString);
+        String row = cluster("status").out().lines().toList().getLast();
+        assertTrue(row.matches("n2\\s+running\\s+\\d+\\s+\\S+(\\s+-){4}\\s.*"), row);
+    }
+
     private void checkStatus(JsonNode status) {
         assertEquals(2, status.get("nodes").size());
         for (JsonNode node : status.get("nodes")) {

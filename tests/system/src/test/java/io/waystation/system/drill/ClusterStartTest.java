@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -62,6 +63,7 @@ final class ClusterStartTest {
                     assertThrows(ClusterException.class, () -> cluster.add(Duration.ofSeconds(30)))
                             .getMessage();
             assertTrue(error.contains("n2 runs, but its join is not confirmed"), error);
+            assertTrue(error.contains("It keeps trying to join"), error);
 
             cluster.start(ThreeNodes.LIMIT);
             String added = cluster.add(ThreeNodes.LIMIT);
@@ -70,7 +72,7 @@ final class ClusterStartTest {
     }
 
     @Test
-    void restartsAGrownClusterWithTheReplicasThatItHas() {
+    void restartsAGrownClusterWithTheReplicasThatItHas() throws Exception {
         try (ThreeNodes nodes = new ThreeNodes(2, "sync", Map.of("console.address", "0.0.0.0"))) {
             LocalCluster cluster = nodes.cluster();
             cluster.start(ThreeNodes.LIMIT);
@@ -86,8 +88,42 @@ final class ClusterStartTest {
                 assertEquals(Set.of("n1", "n2", "n3"), hosts(reopened, "g1"));
                 assertEquals(hosts(cluster, "g2"), hosts(reopened, "g2"));
             }
+
+            nodes.awaitInSync(added);
+            nodes.run(added, "broker-group", "remove-replica", "g2", "n1");
+            Set<String> moved = Set.of("n2", "n3", added);
+            nodes.await("n1 has left g2", () -> hosts(cluster, "g2").equals(moved));
             cluster.restartRolling(ThreeNodes.LIMIT);
         }
+    }
+
+    @Test
+    void doesNotRestartWhileAReplicaOnAnAddedNodeIsDown() throws Exception {
+        try (ThreeNodes nodes = ThreeNodes.beginningWithOne(Map.of("broker.minInSync", "1"))) {
+            LocalCluster cluster = nodes.cluster();
+            cluster.start(ThreeNodes.LIMIT);
+            String added = cluster.add(ThreeNodes.LIMIT);
+            nodes.run("n1", "broker-group", "add-replica", ThreeNodes.GROUP, added);
+            nodes.awaitInSync("n1");
+
+            cluster.kill(added);
+            nodes.await("only n1 is in sync", () -> inSync(cluster).equals(List.of("n1")));
+
+            assertEquals(Set.of("n1", added), hosts(cluster, ThreeNodes.GROUP));
+            String error =
+                    assertThrows(
+                                    ClusterException.class,
+                                    () -> cluster.restartRolling(Duration.ZERO))
+                            .getMessage();
+            assertTrue(error.endsWith("not in sync: g1"), error);
+        }
+    }
+
+    private static List<String> inSync(LocalCluster cluster) {
+        return cluster.status()
+                .master(ThreeNodes.GROUP)
+                .map(ReplicaStatus::inSync)
+                .orElse(List.of());
     }
 
     private static Set<String> hosts(LocalCluster cluster, String group) {

@@ -27,6 +27,7 @@ import picocli.CommandLine.Spec;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
@@ -374,21 +375,9 @@ public final class LocalClusterCommand extends CommandGroup {
                         "committed");
         for (NodeStatus node : cluster.status(STATUS_TIMEOUT).nodes()) {
             String controller = node.node().equals(leader) ? "leads" : "-";
-            if (node.replicas().isEmpty()) {
-                table.row(
-                        node.node(),
-                        node.state(),
-                        node.pid(),
-                        node.nameserver(),
-                        controller,
-                        "-",
-                        "-",
-                        "-",
-                        0,
-                        "",
-                        0);
-            }
-            for (ReplicaStatus replica : node.replicas()) {
+            ReplicaStatus none = new ReplicaStatus("-", node.node(), "-", "-", 0, List.of(), 0);
+            List<ReplicaStatus> rows = node.replicas().isEmpty() ? List.of(none) : node.replicas();
+            for (ReplicaStatus replica : rows) {
                 table.row(
                         node.node(),
                         node.state(),

@@ -1,0 +1,31 @@
+package io.waystation.drill.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+
+final class JoinProbeTest {
+    @Test
+    void failsAtOnceIfTheAddedNodeHasExited(@TempDir Path home) {
+        ClusterNode exited = new ClusterNode("n1", home, ClusterNode.LOOPBACK, 1);
+        ClusterPlan plan = new ClusterPlan(1, 1, "sync", Map.of());
+        JoinProbe probe = new JoinProbe(new ClusterFile(plan, "secret", List.of(exited)), "n1");
+        Awaiter awaiter = new Awaiter(_ -> {});
+
+        ClusterException error =
+                assertThrows(
+                        ClusterException.class, () -> probe.await(awaiter, Duration.ofMinutes(1)));
+
+        assertEquals(
+                "n1 exited before it joined; see its log. Start it with 'local-cluster start';"
+                        + " repeating 'add' would add another node.",
+                error.getMessage());
+    }
+}
