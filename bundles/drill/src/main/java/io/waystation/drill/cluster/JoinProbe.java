@@ -18,13 +18,21 @@ record JoinProbe(ClusterFile cluster, String added) {
         try {
             awaiter.await(timeout, this::problem);
         } catch (ClusterException e) {
-            String next =
-                    cluster.node(added).isRunning()
-                            ? "It keeps trying to join"
-                            : "Start it with 'local-cluster start'";
-            throw new ClusterException(
-                    e.getMessage() + ". " + next + "; repeating 'add' would add another node.", e);
+            throw withAdvice(e);
         }
+    }
+
+    /** Adds what the user should do to an error that occurred after the node was added. */
+    ClusterException withAdvice(ClusterException error) {
+        String next =
+                cluster.node(added).isRunning()
+                        ? "It keeps trying to join"
+                        : "Start it with 'local-cluster start'";
+        String problem = String.valueOf(error.getMessage());
+        // An error of several lines ends with the node's own output.
+        String separator = problem.contains("\n") ? "\n" : ". ";
+        return new ClusterException(
+                problem + separator + next + "; repeating 'add' would add another node.", error);
     }
 
     private String problem() {

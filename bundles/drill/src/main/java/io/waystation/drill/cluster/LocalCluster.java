@@ -271,7 +271,11 @@ public final class LocalCluster implements AutoCloseable {
             node.createHome(file.settingsOfJoining(node));
             file = file.withAddedNode(node);
             launch(node);
-            awaitReady(List.of(file.node(name)), timeout);
+            try {
+                awaitReady(List.of(file.node(name)), timeout);
+            } catch (ClusterException e) {
+                throw new JoinProbe(file, name).withAdvice(e);
+            }
         }
         new JoinProbe(file, name).await(awaiter, timeout);
         return name;

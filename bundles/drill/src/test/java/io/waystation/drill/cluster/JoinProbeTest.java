@@ -14,9 +14,7 @@ import java.util.Map;
 final class JoinProbeTest {
     @Test
     void failsAtOnceIfTheAddedNodeHasExited(@TempDir Path home) {
-        ClusterNode exited = new ClusterNode("n1", home, ClusterNode.LOOPBACK, 1);
-        ClusterPlan plan = new ClusterPlan(1, 1, "sync", Map.of());
-        JoinProbe probe = new JoinProbe(new ClusterFile(plan, "secret", List.of(exited)), "n1");
+        JoinProbe probe = probeOfExitedNode(home);
         Awaiter awaiter = new Awaiter(_ -> {});
 
         ClusterException error =
@@ -27,5 +25,24 @@ final class JoinProbeTest {
                 "n1 exited before it joined; see its log. Start it with 'local-cluster start';"
                         + " repeating 'add' would add another node.",
                 error.getMessage());
+    }
+
+    @Test
+    void keepsItsAdviceApartFromTheOutputOfTheNode(@TempDir Path home) {
+        ClusterException exit = new ClusterException("Node n1 has exited:\nPort in use.");
+
+        assertEquals(
+                """
+                Node n1 has exited:
+                Port in use.
+                Start it with 'local-cluster start'; repeating 'add' would add another node.\
+                """,
+                probeOfExitedNode(home).withAdvice(exit).getMessage());
+    }
+
+    private static JoinProbe probeOfExitedNode(Path home) {
+        ClusterNode exited = new ClusterNode("n1", home, ClusterNode.LOOPBACK, 1);
+        ClusterPlan plan = new ClusterPlan(1, 1, "sync", Map.of());
+        return new JoinProbe(new ClusterFile(plan, "secret", List.of(exited)), "n1");
     }
 }

@@ -1,6 +1,7 @@
 package io.waystation.drill.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.wire.net.TlsOptions;
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -44,6 +46,16 @@ final class StatusReaderTest {
             assertTrue(problem.contains(address + " are unknown"), problem);
         }
         assertEquals("", routeProblem(address, home));
+    }
+
+    @Test
+    void namesAMembersFileThatItCannotRead(@TempDir Path home) throws IOException {
+        Path members = Files.createDirectories(home.resolve("data/groups/g1.members"));
+        ClusterNode node = new ClusterNode("n1", home, ClusterNode.LOOPBACK, 1);
+
+        String error = assertThrows(ClusterException.class, () -> role(node)).getMessage();
+
+        assertTrue(error.startsWith("Cannot read " + members), error);
     }
 
     private static String routeProblem(String nameServer, Path home) {

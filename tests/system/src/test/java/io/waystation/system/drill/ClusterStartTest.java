@@ -72,6 +72,18 @@ final class ClusterStartTest {
     }
 
     @Test
+    void warnsAgainstRepeatingAnAddWhoseNodeIsNotReadyInTime() {
+        try (ThreeNodes nodes = ThreeNodes.beginningWithOne(Map.of("broker.minInSync", "1"))) {
+            String error =
+                    assertThrows(ClusterException.class, () -> nodes.cluster().add(Duration.ZERO))
+                            .getMessage();
+
+            assertTrue(error.contains("not ready yet: n2. It keeps trying to join"), error);
+            assertTrue(error.endsWith("repeating 'add' would add another node."), error);
+        }
+    }
+
+    @Test
     void restartsAGrownClusterWithTheReplicasThatItHas() throws Exception {
         try (ThreeNodes nodes = new ThreeNodes(2, "sync", Map.of("console.address", "0.0.0.0"))) {
             LocalCluster cluster = nodes.cluster();
