@@ -6,6 +6,7 @@ import io.waystation.management.acl.NodeAccess;
 import io.waystation.management.state.Controller;
 import io.waystation.management.state.LocalSettings;
 import io.waystation.spi.GroupName;
+import io.waystation.spi.NodeId;
 import io.waystation.spi.alarm.NodeAlarmSource;
 import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.cluster.ClusterFeatures;
@@ -125,10 +126,11 @@ public final class NodeRules implements DataSettings, NodeAlarmSource {
     }
 
     @Override
-    public Seed seed(GroupName group, boolean isNew) {
+    public Seed seed(GroupName group, List<NodeId> members, boolean isNew) {
         boolean knowsOtherSite = !sites.current().links(group) || otherSite().complete();
         boolean knowsRunningPeers = exchange.knowsRunningPeers();
-        GroupProposal proposal = proposal(group, isNew ? SiteRules.UNKNOWN : otherSite());
+        GroupProposal proposal =
+                isNew ? proposalForNewGroup(group, members) : proposal(group, otherSite());
         boolean knowsSite = proposal.site().complete();
         Map<String, DataSetting> values = proposal.seed(isNew);
         if (isNew) {
@@ -143,6 +145,14 @@ public final class NodeRules implements DataSettings, NodeAlarmSource {
         Map<String, DataSetting> changes = proposal(group, otherSite()).changes();
         changes.putAll(OptionChanges.of(document, group));
         return changes;
+    }
+
+    /** Adds the members whose periodic report does not list the group yet. */
+    private GroupProposal proposalForNewGroup(GroupName group, List<NodeId> members) {
+        GroupProposal reported = proposal(group, SiteRules.UNKNOWN);
+        SiteRules site = reported.site();
+        return new GroupProposal(
+                Stream.concat(reported.hosts().stream(), site.reportsOf(members)).toList(), site);
     }
 
     private GroupProposal proposal(GroupName group, SiteRules other) {

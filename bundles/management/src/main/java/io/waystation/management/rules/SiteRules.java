@@ -1,5 +1,6 @@
 package io.waystation.management.rules;
 
+import io.waystation.spi.NodeId;
 import io.waystation.spi.settings.data.DataSetting;
 import io.waystation.spi.settings.data.TopicPolicy;
 import io.waystation.spi.site.SiteConfiguration;
@@ -26,6 +27,11 @@ public record SiteRules(String pairing, List<RulesReport> nodes, boolean complet
 
     Stream<RulesReport> hosting(String group) {
         return nodes.stream().filter(node -> node.groups().containsKey(group));
+    }
+
+    Stream<RulesReport> reportsOf(List<NodeId> members) {
+        List<String> names = members.stream().map(NodeId::value).toList();
+        return nodes.stream().filter(node -> names.contains(node.node()));
     }
 
     /** Returns a setting's value in each log that holds the data settings. */

@@ -139,18 +139,7 @@ final class ClusterRestoreTest {
                                             entry.path("key").asText(),
                                             entry.path("desired").asText()));
             assertEquals("", options.get("group.g1.retentionHours"), "the log holds it");
-            assertEquals(
-                    List.of("720"),
-                    admin.get("/configuration/effective")
-                            .path("settings")
-                            .valueStream()
-                            .filter(
-                                    row ->
-                                            row.path("key")
-                                                    .asText()
-                                                    .equals("broker.retention.hours"))
-                            .map(row -> row.path("value").asText())
-                            .toList());
+            assertEquals(Map.of("g1", "720", "later", "720"), retentionHoursByGroup(admin));
             assertEquals("2", options.get("group.g1.minInSync"));
             assertEquals(List.of("admin", "ann"), admin.get("/users").findValuesAsText("name"));
             assertEquals("permissive", admin.get("/tls").path("mode").asText());
@@ -162,6 +151,19 @@ final class ClusterRestoreTest {
                     Files.readString(fresh.nodes.get(3).data().resolve("nameserver-kv"))
                             .contains("space key value"));
         }
+    }
+
+    /** Groups share a row only if they took their value from the file of the same node. */
+    private static Map<String, String> retentionHoursByGroup(NodeApi api) {
+        Map<String, String> hours = new HashMap<>();
+        for (JsonNode row : api.get("/configuration/effective").path("settings")) {
+            if (row.path("key").asText().equals("broker.retention.hours")) {
+                for (JsonNode group : row.path("appliesTo")) {
+                    hours.put(group.asText(), row.path("value").asText());
+                }
+            }
+        }
+        return hours;
     }
 
     @Test

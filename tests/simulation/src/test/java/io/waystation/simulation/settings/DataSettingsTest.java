@@ -34,6 +34,7 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Tests that the data settings follow a group to other nodes and to the other site. */
 @Tag("full")
@@ -88,6 +89,17 @@ final class DataSettingsTest {
 
         setGroupHours("a2", "24");
         nodes.await("the requested deletion", () -> trimAndCount("a2") == 0);
+    }
+
+    @Test
+    void aNewGroupTakesTheLongestRetentionInTheFilesOfItsMembers() throws Exception {
+        nodes.startInCluster("a1", "g1", Map.of(HOURS, "24"));
+        nodes.startInCluster("a2", "g1", Map.of(HOURS, "720"));
+        createGroup("second", "a2");
+        awaitHours("a1", "720");
+
+        assertEquals(720, createGroup("both", "a1", "a2").findValue("retentionHours").asInt());
+        assertEquals(24, createGroup("first", "a1").findValue("retentionHours").asInt());
     }
 
     @Test
@@ -258,14 +270,18 @@ final class DataSettingsTest {
             node.execute("retention", "purge", "T", "--yes");
             assertEquals(0, trimAndCount("a1"));
         }
-        nodes.administrator("a1")
-                .post(
-                        "/broker-groups/g2/create",
-                        Map.of("strategy", "sync", "members", List.of(nodes.id("a1"))));
-        nodes.await(
-                "the new group",
-                () -> nodes.api("a1").get("/broker-groups/g2/retention").has("group"));
+        createGroup("g2", "a1");
         awaitPolicies();
+    }
+
+    /** Creates a group, and returns the retention that its master reports. */
+    private JsonNode createGroup(String name, String... members) throws Exception {
+        String path = "/broker-groups/" + name;
+        List<String> ids = Stream.of(members).map(nodes::id).toList();
+        nodes.administrator("a1")
+                .post(path + "/create", Map.of("strategy", "sync", "members", ids));
+        nodes.await("group " + name, () -> nodes.api("a1").get(path + "/retention").has("group"));
+        return nodes.api("a1").get(path + "/retention");
     }
 
     private void awaitPolicies() throws Exception {

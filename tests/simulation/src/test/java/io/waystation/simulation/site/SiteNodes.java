@@ -75,7 +75,8 @@ public final class SiteNodes implements AutoCloseable {
         startInCluster(name, groups, Map.of());
     }
 
-    void startInCluster(String name, String groups, Map<String, String> own) throws Exception {
+    public void startInCluster(String name, String groups, Map<String, String> own)
+            throws Exception {
         String first = name.charAt(0) + "1";
         Map<String, String> settings = new HashMap<>(own);
         settings.put("nameserver.list", routesOf(name).endpoint());

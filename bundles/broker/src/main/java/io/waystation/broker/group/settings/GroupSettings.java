@@ -96,7 +96,8 @@ public final class GroupSettings implements GroupFeature {
                 stored().orElseGet(
                                 () ->
                                         new StoredSettings(
-                                                settings.seed(setup.group(), false).values())));
+                                                settings.seed(setup.group(), setup.members(), false)
+                                                        .values())));
         listener = onChange;
         source = settings;
     }
@@ -229,7 +230,7 @@ public final class GroupSettings implements GroupFeature {
     }
 
     private void seed(DataSettings settings, Map<String, String> document) {
-        DataSettings.Seed seed = settings.seed(setup.group(), isNew);
+        DataSettings.Seed seed = settings.seed(setup.group(), setup.members(), isNew);
         Map<String, DataSetting> values = new TreeMap<>(seed.values());
         if (!parts.isAtLevel4.getAsBoolean()) {
             values.keySet().removeIf(key -> key.startsWith(TopicPolicy.KEY_PREFIX));

@@ -8,6 +8,7 @@ import io.waystation.broker.group.GroupFixture;
 import io.waystation.broker.group.config.GroupSetup.Retention;
 import io.waystation.broker.memory.MemoryGroupStore;
 import io.waystation.spi.GroupName;
+import io.waystation.spi.NodeId;
 import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.replication.GroupOptions;
 import io.waystation.spi.settings.data.DataSetting;
@@ -40,7 +41,7 @@ final class GroupSettingsTest {
         }
 
         @Override
-        public Seed seed(GroupName group, boolean isNew) {
+        public Seed seed(GroupName group, List<NodeId> members, boolean isNew) {
             return new Seed(Map.of(HOURS, setting(hours, 0, false)), isComplete);
         }
 

@@ -1,9 +1,11 @@
 package io.waystation.spi.settings.data;
 
 import io.waystation.spi.GroupName;
+import io.waystation.spi.NodeId;
 
 import org.osgi.annotation.versioning.ProviderType;
 
+import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
@@ -32,9 +34,10 @@ public interface DataSettings {
     /**
      * Returns the values for a group whose log has none.
      *
+     * @param members the group's nodes at this site, whether or not they have opened their replica
      * @param isNew whether the group is still unused, as opposed to written by an earlier release
      */
-    Seed seed(GroupName group, boolean isNew);
+    Seed seed(GroupName group, List<NodeId> members, boolean isNew);
 
     /** Returns the latest known changes of a group's settings and options. Some may be outdated. */
     Map<String, DataSetting> changes(GroupName group);
