@@ -247,7 +247,8 @@ public final class HostedGroup implements AutoCloseable {
             opened.seededAfter(seeded);
         }
         site.opened(opened.replica());
-        RestoredStore.holdRetention(opened.engine().trimHolds(), options.directory());
+        RestoredStore.holdRetention(
+                opened.engine().trimHolds(), opened.engine().settings(), options.directory());
         opened.whenReady(() -> executor.execute(() -> ready(opened)));
         var unused =
                 opened.failure()

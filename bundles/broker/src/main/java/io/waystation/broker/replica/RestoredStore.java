@@ -1,6 +1,7 @@
 package io.waystation.broker.replica;
 
 import io.waystation.broker.group.retention.TrimHolds;
+import io.waystation.broker.group.settings.GroupSettings;
 import io.waystation.broker.group.state.LogReplay;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.Term;
@@ -102,12 +103,13 @@ public final class RestoredStore {
     }
 
     /**
-     * Suspends retention until a restored cluster has received its configuration. That
-     * configuration may keep messages longer than the node's defaults do.
+     * Suspends retention, and changes of its options, until a restored cluster has received its
+     * configuration. That configuration may keep messages longer than the node's defaults do.
      */
-    public static void holdRetention(TrimHolds holds, Path directory) {
+    public static void holdRetention(TrimHolds holds, GroupSettings settings, Path directory) {
         Path pending = directory.resolve("../..").normalize().resolve(BackupSettings.PENDING);
         if (Files.exists(pending)) {
+            settings.keepOptionsWhile(() -> Files.exists(pending));
             holds.put(
                     "a restore whose settings are not imported yet",
                     (trimPosition, isDiskPressure) -> Files.exists(pending) ? 0 : trimPosition);

@@ -72,6 +72,7 @@ public final class SettingsBackup {
     private final String passphraseFile;
     private final DamageAlarms damage = new DamageAlarms();
     private String lastProblem = "";
+    private boolean hasSeenImport;
 
     /**
      * Creates the service.
@@ -320,9 +321,8 @@ public final class SettingsBackup {
     /**
      * Imports the restored settings, unless this cluster has already done so.
      *
-     * @return true if the import was already complete before this call. The call that performs the
-     *     import returns false, which gives the brokers time to receive the restored retention
-     *     options before the next call
+     * @return true if an earlier call has seen the import complete, whichever node performed it.
+     *     The delay gives this node's brokers time to receive the restored retention options
      */
     private boolean importOnce(BackupSettings restored, DocumentPart part, String cluster) {
         store.change(
@@ -333,14 +333,15 @@ public final class SettingsBackup {
                             ? Map.of()
                             : changes;
                 });
-        if (cluster.equals(store.current().values().get(DOCUMENT_IMPORTED))) {
-            return true;
+        if (!cluster.equals(store.current().values().get(DOCUMENT_IMPORTED))) {
+            Map<String, String> merged = new TreeMap<>(part.read().orElse(Map.of()));
+            merged.putAll(restored.configuration());
+            part.replace(merged, "restore");
+            store.change(shared -> Map.of(DOCUMENT_IMPORTED, cluster));
         }
-        Map<String, String> merged = new TreeMap<>(part.read().orElse(Map.of()));
-        merged.putAll(restored.configuration());
-        part.replace(merged, "restore");
-        store.change(shared -> Map.of(DOCUMENT_IMPORTED, cluster));
-        return false;
+        boolean wasSeen = hasSeenImport;
+        hasSeenImport = true;
+        return wasSeen;
     }
 
     private static Map<String, String> changes(KeyValues shared, BackupSettings restored) {

@@ -48,6 +48,7 @@ public final class GroupSettings implements GroupFeature {
     private final CommandDispatcher dispatcher;
     private volatile @Nullable DataSettings source;
     private volatile Runnable listener = () -> {};
+    private volatile BooleanSupplier isRestoring = () -> false;
     private volatile DataRules rules;
     private volatile StoredSettings inForce = new StoredSettings(Map.of());
     private volatile PolicySettings policies = new PolicySettings(Map.of());
@@ -100,6 +101,14 @@ public final class GroupSettings implements GroupFeature {
                                                         .values())));
         listener = onChange;
         source = settings;
+    }
+
+    /**
+     * Keeps the log's group options while the controller lacks those of a restored backup.
+     * Thread-safe; call it before a strategy is attached.
+     */
+    public void keepOptionsWhile(BooleanSupplier isRestoring) {
+        this.isRestoring = isRestoring;
     }
 
     /** Returns the rules in force. Thread-safe. */
@@ -249,7 +258,7 @@ public final class GroupSettings implements GroupFeature {
         SettingsUpdate update = new SettingsUpdate(current, settings.changes(setup.group()));
         if (!settings.hasGroupOptions()) {
             update.dropHidingOptions();
-        } else if (options != null) {
+        } else if (options != null && !isRestoring.getAsBoolean()) {
             update = update.followOptions(options);
         }
         return admit(

@@ -3,31 +3,18 @@ package io.waystation.broker.group.retention;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.waystation.broker.group.GroupFixture;
+import io.waystation.broker.group.StubController;
 import io.waystation.broker.group.config.GroupSetup;
 import io.waystation.broker.group.health.DiskUsage;
 import io.waystation.broker.group.retention.TrimSummary.Cause;
 import io.waystation.broker.memory.MemoryGroupStore;
-import io.waystation.broker.single.SingleReplicationStrategy;
-import io.waystation.spi.GroupName;
-import io.waystation.spi.NodeId;
-import io.waystation.spi.Term;
-import io.waystation.spi.mastership.Era;
-import io.waystation.spi.mastership.GroupDecision;
-import io.waystation.spi.mastership.LogEnd;
-import io.waystation.spi.mastership.Mastership;
-import io.waystation.spi.mastership.Reach;
 import io.waystation.spi.replication.GroupOptions;
-import io.waystation.spi.replication.Replica;
-import io.waystation.spi.replication.ReplicaContext;
-import io.waystation.spi.replication.ReplicaPorts;
-import io.waystation.spi.replication.ReplicationStrategy;
 
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Consumer;
 
 final class RetentionTest {
     private static final GroupSetup.Retention AN_HOUR = new GroupSetup.Retention(3_600_000, 0, 100);
@@ -106,11 +93,7 @@ final class RetentionTest {
     @Test
     void appliesControllerLimitsAndDefersAgeRetentionUntilKnown() {
         GroupFixture aging = new GroupFixture(new MemoryGroupStore(), true, AN_HOUR);
-        Controller controller = new Controller();
-        aging.engine
-                .replication()
-                .attach(new JoiningStrategy(), ReplicaPorts.ALONE.with(controller));
-        aging.executor.run();
+        StubController controller = StubController.start(aging);
         aging.send("T", 0, "old");
         aging.executor.run();
         aging.advanceMs(7_200_000);
@@ -168,62 +151,5 @@ final class RetentionTest {
         aging.engine.trimHolds().remove("a mirror");
         aging.advanceMs(10_000);
         assertEquals(List.of(), aging.bodies("T", 0));
-    }
-
-    /**
-     * Wraps the {@code single} strategy and registers with the controller, as replicated strategies
-     * do.
-     */
-    private static final class JoiningStrategy implements ReplicationStrategy {
-        private final ReplicationStrategy single = new SingleReplicationStrategy();
-
-        @Override
-        public String name() {
-            return single.name();
-        }
-
-        @Override
-        public Replica open(ReplicaContext context) {
-            context.ports().mastership().join(LogEnd.EMPTY, decision -> {});
-            return single.open(context);
-        }
-    }
-
-    private static final class Controller implements Mastership {
-        private Consumer<GroupDecision> listener = decision -> {};
-
-        void decide(long version, Map<String, String> options) {
-            listener.accept(
-                    new GroupDecision(
-                            new GroupName("broker-a"),
-                            version,
-                            Term.NONE,
-                            null,
-                            Set.of(),
-                            Map.of(),
-                            options,
-                            Era.FIRST,
-                            Reach.ANY));
-        }
-
-        @Override
-        public void join(LogEnd end, Consumer<GroupDecision> decisions) {
-            listener = decisions;
-        }
-
-        @Override
-        public void alterInSync(GroupDecision expected, Set<NodeId> inSync) {
-            // The group has no slaves.
-        }
-
-        @Override
-        public long leaseUntilNs(Term term) {
-            return Long.MAX_VALUE;
-        }
-
-        @Override
-        public void leave() {
-            // The stub has nothing to release.
-        }
     }
 }

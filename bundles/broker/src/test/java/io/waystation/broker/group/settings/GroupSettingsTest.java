@@ -5,17 +5,24 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.broker.group.GroupFixture;
+import io.waystation.broker.group.StubController;
 import io.waystation.broker.group.config.GroupSetup.Retention;
 import io.waystation.broker.memory.MemoryGroupStore;
+import io.waystation.broker.replica.RestoredStore;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.replication.GroupOptions;
 import io.waystation.spi.settings.data.DataSetting;
 import io.waystation.spi.settings.data.DataSettings;
+import io.waystation.spi.store.BackupSettings;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
@@ -35,6 +42,7 @@ final class GroupSettingsTest {
         final Map<String, DataSetting> changes = new HashMap<>();
         final String hours;
         boolean isComplete = true;
+        boolean hasController;
 
         Proposals(String hours) {
             this.hours = hours;
@@ -52,7 +60,7 @@ final class GroupSettingsTest {
 
         @Override
         public boolean hasGroupOptions() {
-            return false;
+            return hasController;
         }
 
         @Override
@@ -68,10 +76,14 @@ final class GroupSettingsTest {
         return new DataSetting(value, version, "ann", isRequested);
     }
 
-    private void start(MemoryGroupStore store, FeatureLevel level) {
+    private void open(MemoryGroupStore store, FeatureLevel level) {
         group = new GroupFixture(store, true, Retention.FOREVER);
         group.environment.setFeatureLevel(level);
         group.engine.settings().follow(node, () -> {});
+    }
+
+    private void start(MemoryGroupStore store, FeatureLevel level) {
+        open(store, level);
         group = group.started();
     }
 
@@ -220,6 +232,31 @@ final class GroupSettingsTest {
                             .finish(0, 200);
             assertEquals(0, requested.heldPosition());
         }
+    }
+
+    @Test
+    void aRestoredGroupKeepsItsOptionsUntilTheyAreImported(@TempDir Path data) throws IOException {
+        String option = GroupOptions.RETENTION_HOURS;
+        node.hasController = true;
+        open(new MemoryGroupStore(), FeatureLevel.V4);
+        StubController.start(group).decide(1, Map.of(option, "720"));
+        group.advanceMs(1_000);
+        Map<String, DataSetting> backedUp = group.engine.settings().report().stored();
+        assertEquals("720", backedUp.get(option).value());
+
+        Path pending = Files.createFile(data.resolve(BackupSettings.PENDING));
+        open(group.store.withLogOnly(), FeatureLevel.V4);
+        RestoredStore.holdRetention(
+                group.engine.trimHolds(), group.engine.settings(), data.resolve("groups/g1"));
+        StubController controller = StubController.start(group);
+        controller.decide(1, Map.of());
+        group.advanceMs(1_000);
+        assertEquals(backedUp, group.engine.settings().report().stored());
+
+        controller.decide(2, Map.of(option, "900"));
+        Files.delete(pending);
+        group.advanceMs(1_000);
+        assertEquals("900", group.engine.settings().report().stored().get(option).value());
     }
 
     @Test
