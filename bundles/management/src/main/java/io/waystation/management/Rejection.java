@@ -32,6 +32,7 @@ public enum Rejection {
     TOO_MANY_CHANGES(Reason.FAILED, "Too many concurrent changes; try again"),
     TOO_MANY_QUOTAS(Reason.INVALID, "A cluster can have {0} quotas; delete one first"),
     UNKNOWN_TOPIC(Reason.NOT_FOUND, "There is no topic {0}", "topic"),
+    INTERRUPTED(Reason.FAILED, "The request was interrupted"),
     SESSION_ENDED(Reason.NOT_SIGNED_IN, "The session has ended; sign in again"),
     BACKUP_IN_PROGRESS(Reason.CONFLICT, "Another backup is in progress; retry later"),
     RESTORE_IN_PROGRESS(Reason.CONFLICT, "A restore is in progress; retry when it has finished"),

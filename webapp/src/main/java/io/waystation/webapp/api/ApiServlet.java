@@ -1,6 +1,5 @@
 package io.waystation.webapp.api;
 
-import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.api.ApiRequest;
 import io.waystation.management.api.ApiResponse;
@@ -57,7 +56,8 @@ public final class ApiServlet extends HttpServlet {
                     query::putIfAbsent,
                     StandardCharsets.UTF_8);
         } catch (IllegalArgumentException e) {
-            target.error(new ManagementException(Reason.INVALID, "The query string is malformed"));
+            target.error(
+                    Reason.INVALID.because("QUERY_MALFORMED", "The query string is malformed"));
             return;
         }
         String path = Objects.requireNonNullElse(request.getPathInfo(), "/");

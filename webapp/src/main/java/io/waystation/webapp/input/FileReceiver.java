@@ -4,7 +4,7 @@ import com.vaadin.flow.server.streams.UploadEvent;
 import com.vaadin.flow.server.streams.UploadHandler;
 
 import io.waystation.management.ManagementException;
-import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.Rejection;
 
 import jakarta.servlet.ServletRequest;
 
@@ -36,8 +36,7 @@ public record FileReceiver(
         try {
             if (!(event.getRequest().getAttribute(UnreadBody.class.getName())
                     instanceof UnreadBody body)) {
-                throw new ManagementException(
-                        Reason.NOT_SIGNED_IN, "The session has ended; sign in again");
+                throw Rejection.SESSION_ENDED.exception();
             }
             byte[] file = body.read(bytesMax);
             event.getUI().accessSynchronously(() -> onFile.accept(name, file));

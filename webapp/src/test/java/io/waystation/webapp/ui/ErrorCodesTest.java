@@ -32,6 +32,9 @@ final class ErrorCodesTest {
                             + ")?");
     private static final Pattern SHARED_USE =
             Pattern.compile("Rejection\\.(\\w+)\\s*\\.(?:exception|text)\\((?=(\\))?)");
+    private static final Pattern UNCODED =
+            Pattern.compile(
+                    "new ManagementException\\(\\s*[\\w.()]+,\\s*\\(?(?:\\w+ \\+ )?\"[^\"]*[a-z:]");
     private static final Pattern TOKEN = Pattern.compile(LITERAL + "|'\\\\?.'|[(),]");
     private static final Pattern PLACEHOLDER = Pattern.compile("\\{(\\d)}");
     private static final Properties CHINESE = Texts.load("errors_zh_CN");
@@ -40,6 +43,7 @@ final class ErrorCodesTest {
 
     private static final List<Message> declarations = new ArrayList<>();
     private static final List<Message> sharedUses = new ArrayList<>();
+    private static final List<String> uncoded = new ArrayList<>();
 
     @BeforeAll
     static void readSources() throws IOException {
@@ -55,6 +59,11 @@ final class ErrorCodesTest {
             }
         }
         read(Path.of("src/main/java"));
+    }
+
+    @Test
+    void noErrorIsWrittenWithoutACode() {
+        assertEquals(List.of(), uncoded);
     }
 
     @Test
@@ -112,6 +121,7 @@ final class ErrorCodesTest {
     }
 
     private static void scan(String source) {
+        UNCODED.matcher(source).results().forEach(found -> uncoded.add(found.group()));
         for (Matcher at = DECLARATION.matcher(source); at.find(); ) {
             declarations.add(new Message(at.group(1), at.group(2), commas(source, at.end())));
         }

@@ -3,21 +3,17 @@ package io.waystation.broker.group;
 import io.waystation.broker.group.alarm.GroupAlarms;
 import io.waystation.broker.group.batch.BatchPipeline;
 import io.waystation.broker.group.batch.BatchedOffsets;
-import io.waystation.broker.group.command.Completion;
-import io.waystation.broker.group.command.Refusal;
 import io.waystation.broker.group.config.GroupSetup;
 import io.waystation.broker.group.deadletter.DeadLetterLog;
 import io.waystation.broker.group.deadletter.SkipWriter;
 import io.waystation.broker.group.feature.GroupFeature;
 import io.waystation.broker.group.feature.GroupFeatures;
 import io.waystation.broker.group.format.Pins;
-import io.waystation.broker.group.format.StateKeys;
 import io.waystation.broker.group.health.DiskGuard;
 import io.waystation.broker.group.health.WatchedLog;
 import io.waystation.broker.group.jms.JmsLog;
 import io.waystation.broker.group.jms.JmsPorts;
 import io.waystation.broker.group.lifecycle.MasterQueries;
-import io.waystation.broker.group.lifecycle.ReplicaCallbacks;
 import io.waystation.broker.group.lifecycle.ReplicaControl;
 import io.waystation.broker.group.lifecycle.ReplicaLifecycle;
 import io.waystation.broker.group.lifecycle.ReplicaView;
@@ -61,21 +57,14 @@ import io.waystation.broker.group.storage.TopicMeter;
 import io.waystation.broker.group.undelete.DeletionHold;
 import io.waystation.broker.group.undelete.UndeleteCommands;
 import io.waystation.broker.group.undelete.UndeleteService;
-import io.waystation.spi.NodeId;
-import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.env.NodeClock;
 import io.waystation.spi.env.NodeEnvironment;
 import io.waystation.spi.env.SerialExecutor;
-import io.waystation.spi.log.BatchRecord;
-import io.waystation.spi.replication.Replica;
-import io.waystation.spi.replication.ReplicationStrategy;
 import io.waystation.spi.store.GroupStore;
 
 import java.util.EnumSet;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 
 /**
  * Runs one broker group on one node. The engine validates commands against the applied state and
@@ -90,17 +79,12 @@ import java.util.function.Consumer;
  */
 public final class GroupEngine {
     private final GroupSetup setup;
-    private final GroupStore store;
     private final SerialExecutor executor;
     private final GroupListeners listeners;
-    private final GroupState state;
-    private final StrategyEpochs epochs;
     private final SiteGate site;
     private final GroupView view;
     private final Overlay overlay;
     private final BatchPipeline pipeline;
-    private final Applier applier;
-    private final ArrivalNotifier arrivals;
     private final TopicWriter topics;
     private final DiskGuard disk;
     private final StorageGuard storage;
@@ -124,7 +108,7 @@ public final class GroupEngine {
     private final JmsLog jmsLog;
     private final ReplicaView replica;
     private final GroupFeature features;
-    private final Consumer<Runnable> responseRunner;
+    private final ReplicaDriver.Parts driven;
 
     /**
      * Creates an engine and loads its state from the store, which blocks.
@@ -138,17 +122,15 @@ public final class GroupEngine {
             SerialExecutor executor,
             GroupListeners listeners) {
         this.setup = setup;
-        this.store = store;
         this.executor = executor;
         this.listeners = listeners;
-        responseRunner = listeners.commits()::runResponses;
         NodeClock clock = environment.clock();
         PendingState pendingState = new PendingState(store);
-        state = new GroupState(pendingState);
+        GroupState state = new GroupState(pendingState);
         state.load(store.state());
         SiteGatedCallbacks callbacks =
                 new SiteGatedCallbacks(
-                        new LifecycleCallbacks(),
+                        new ReplicaDriver(store, listeners, this::drivenParts),
                         new SiteGatedCallbacks.Parts(
                                 state,
                                 store.log(),
@@ -160,7 +142,7 @@ public final class GroupEngine {
                         environment,
                         executor);
         site = callbacks.gate();
-        epochs = new StrategyEpochs(store.log(), state, site.fence());
+        StrategyEpochs epochs = new StrategyEpochs(store.log(), state, site.fence());
         lifecycle =
                 new ReplicaLifecycle(
                         setup,
@@ -188,17 +170,17 @@ public final class GroupEngine {
                         this::isDiskFull,
                         this::isHandingOver);
         commands = new CommandQueue(executor, lifecycle, site, pipeline);
-        BooleanSupplier isEverySiteAtLevel4 =
-                () -> environment.features().isEnabled(FeatureLevel.V4) && peerReadsLevel4();
+        SiteLevels levels = new SiteLevels(environment, site, state, store);
+        BooleanSupplier isEverySiteAtLevel4 = levels::isAtLevel4;
         settings =
                 new GroupSettings(
                         setup,
                         new GroupSettings.Parts(
                                 state, store, pipeline, lifecycle::options, isEverySiteAtLevel4),
                         commands);
-        applier = new Applier(store, state, site.state());
+        Applier applier = new Applier(store, state, site.state());
         store.startReclaiming(Pins.prefixes());
-        arrivals = new ArrivalNotifier(this::arrived);
+        ArrivalNotifier arrivals = new ArrivalNotifier(this::arrived);
         StateLimits limits = new StateLimits(state, lifecycle.alarms().ofMaster());
         offsets = new OffsetWriter(overlay, pipeline, batchedOffsets, limits, executor, commands);
         resets = new ResetLog(store, pipeline, offsets, environment, commands);
@@ -264,9 +246,7 @@ public final class GroupEngine {
                 new RemovalLog(
                         store,
                         pipeline,
-                        () ->
-                                environment.features().isEnabled(FeatureLevel.V5)
-                                        && peerReadsLevel5(store),
+                        levels::isAtLevel5,
                         () -> retentionService().clockGuard().trustedWallMs(),
                         commands);
         retention =
@@ -363,6 +343,10 @@ public final class GroupEngine {
                         scheduled,
                         removals,
                         new LimitWatch(limits, pops, alarms().ofMaster()));
+        driven =
+                new ReplicaDriver.Parts(
+                        state, overlay, applier, pipeline, arrivals, features, lifecycle, epochs,
+                        site);
         new PeriodicTasks(executor, lifecycle, site, features).start();
     }
 
@@ -506,32 +490,8 @@ public final class GroupEngine {
 
     // The methods below run on the group's executor.
 
-    private void applyCommitted(long index) {
-        try {
-            while (!lifecycle.isStopped()
-                    && !epochs.hasEnded()
-                    && applier.appliedIndex() < index
-                    && site.held().admit(applier.appliedIndex() + 1, index)) {
-                BatchRecord record = applier.applyNext();
-                if (record != null) {
-                    applied(record);
-                }
-            }
-            features.applied();
-        } catch (RuntimeException e) {
-            lifecycle.fail(ReplicaLifecycle.asFailure(e, "a committed frame cannot be applied"));
-        }
-    }
-
-    private void applied(BatchRecord record) {
-        overlay.applied(record.endPosition());
-        // Publish topic changes before completing commands, so that a client that has created a
-        // topic finds its route.
-        if (!state.topicsChanged().isEmpty() || !state.topicsDeleted().isEmpty()) {
-            listeners.topics().onTopics(state.topicsChanged(), state.topicsDeleted());
-        }
-        long[] queues = pipeline.applied(record, responseRunner);
-        arrivals.notifyQueues(record, queues);
+    private ReplicaDriver.Parts drivenParts() {
+        return driven;
     }
 
     private void arrived(long queue) {
@@ -549,22 +509,6 @@ public final class GroupEngine {
 
     private boolean isHandingOver() {
         return replica.isHandingOver();
-    }
-
-    /**
-     * While the other site has reported no level, as after its loss, the content of the log
-     * decides.
-     */
-    private boolean peerReadsLevel4() {
-        return site.fence().peerSupports(FeatureLevel.V1)
-                ? site.fence().peerSupports(FeatureLevel.V4)
-                : state.dataSettings() != null;
-    }
-
-    private boolean peerReadsLevel5(GroupStore store) {
-        return site.fence().peerSupports(FeatureLevel.V1)
-                ? site.fence().peerSupports(FeatureLevel.V5)
-                : StateKeys.exists(store.state(), StateKeys.REMOVAL);
     }
 
     private boolean isDiskFullFor(long bytes) {
@@ -590,82 +534,6 @@ public final class GroupEngine {
         @Override
         public boolean isHandingOver() {
             return replica.isHandingOver();
-        }
-    }
-
-    /**
-     * Starts, stops and drives the engine's components as the replica's role changes. Runs on the
-     * group's executor.
-     */
-    private final class LifecycleCallbacks implements ReplicaCallbacks {
-        @Override
-        public void startMastership(Replica master, Term term) {
-            pipeline.start(master, term, store.log().bounds().endPosition(), state.lastTimeMs());
-            features.start();
-            listeners.role().onMaster(term);
-        }
-
-        @Override
-        public void beginDrain() {
-            pipeline.seal();
-        }
-
-        @Override
-        public boolean isIdle() {
-            return pipeline.isIdle();
-        }
-
-        @Override
-        public void endMastership(Refusal refusal) {
-            overlay.clear();
-            pipeline.stop(refusal);
-            features.stop(refusal);
-            alarms().ofMaster().clearAll();
-            listeners.role().onNotMaster();
-        }
-
-        @Override
-        public void follow(Term term) {
-            listeners.role().onSlave(term);
-        }
-
-        @Override
-        public void committed(long index) {
-            applyCommitted(index);
-        }
-
-        @Override
-        public void acknowledged(long position) {
-            pipeline.acknowledged(position, responseRunner);
-        }
-
-        @Override
-        public void failInFlight(Refusal refusal) {
-            pipeline.failInFlight(refusal);
-            features.refuseWaiting(refusal);
-        }
-
-        @Override
-        public long appliedIndex() {
-            return store.appliedIndex();
-        }
-
-        @Override
-        public void rebuild(NodeId from) {
-            listeners.role().onRebuild(from);
-        }
-
-        @Override
-        public void endEpoch(ReplicationStrategy next, Completion completion) {
-            features.refuseWaiting(lifecycle.notMaster());
-            epochs.writeBarrier(pipeline, next);
-            pipeline.complete(completion);
-            pipeline.seal();
-        }
-
-        @Override
-        public void failed(WaystationException cause) {
-            listeners.role().onFailure(cause);
         }
     }
 }

@@ -5,6 +5,7 @@ import io.waystation.broker.group.format.StateKeys;
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.state.LogReplay;
 import io.waystation.spi.GroupName;
+import io.waystation.spi.store.BackupRecords;
 import io.waystation.spi.store.BackupTopics;
 import io.waystation.spi.store.GroupStore;
 import io.waystation.spi.store.GroupStoreProvider;
@@ -18,7 +19,7 @@ import java.nio.file.Path;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
-/** Reads topics from restored stores, also on a node that hosts no group. Thread-safe. */
+/** Reads topics from backups, also on a node that hosts no group. Thread-safe. */
 @Component
 public final class RestoredTopics implements BackupTopics {
     /** Names the store in the log, so that nobody takes it for the running group's. */
@@ -49,5 +50,10 @@ public final class RestoredTopics implements BackupTopics {
                                 settings.isOrdered()));
             }
         }
+    }
+
+    @Override
+    public void stream(BackupRecords backup, String topic, Sink sink) {
+        BackedUpTopic.stream(backup, topic, sink);
     }
 }

@@ -31,4 +31,16 @@ public interface BackupRestores {
      *     backups do not cover the time, or the store cannot be written
      */
     long restore(Request request, Path store, BackupProgress progress);
+
+    /**
+     * Opens what {@link #restore} would restore, for reading one part at a time.
+     *
+     * @param base an earlier backup, for a point in time; may be null
+     * @param untilMs the point in time in epoch milliseconds, or 0 for the end of the backup
+     * @throws io.waystation.spi.WaystationException ({@code ERROR}) if a backup is damaged, or the
+     *     backups do not cover the time
+     */
+    default BackupRecords open(BackupSource backup, @Nullable BackupSource base, long untilMs) {
+        throw new UnsupportedOperationException("This store reads only whole backups");
+    }
 }

@@ -1,15 +1,14 @@
 package io.waystation.spi.store;
 
+import org.osgi.annotation.versioning.ConsumerType;
 import org.osgi.annotation.versioning.ProviderType;
 
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
 
-/**
- * Reads topics from stores that {@link BackupRestores} has created. Thread-safe; blocks on disk
- * I/O.
- */
+/** Reads topics from what {@link BackupRestores} provides. Thread-safe; blocks on disk I/O. */
 @ProviderType
 public interface BackupTopics {
     /**
@@ -26,4 +25,24 @@ public interface BackupTopics {
      * @throws io.waystation.spi.WaystationException if the store cannot be opened
      */
     void read(Path store, String topic, Consumer<Content> reader);
+
+    /** Receives one broker group's part of a topic. */
+    @ConsumerType
+    interface Sink {
+        /** Precedes all messages, which may also come from queues that the topic no longer has. */
+        void begin(int queues, boolean isOrdered);
+
+        /**
+         * Receives the next message of a queue. Its stored bytes are valid only during the call.
+         */
+        void message(int queueId, long offset, ByteBuffer stored);
+    }
+
+    /**
+     * Passes a topic to a sink if the backup has it, without creating a store. It reads and
+     * verifies the whole log in either case.
+     */
+    default void stream(BackupRecords backup, String topic, Sink sink) {
+        throw new UnsupportedOperationException("This broker reads only restored stores");
+    }
 }

@@ -1,6 +1,7 @@
 package io.waystation.simulation.architecture;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.methods;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
@@ -104,6 +105,14 @@ class LayersTest {
                     && !location.contains("io/waystation/system");
         }
     }
+
+    @ArchTest
+    static final ArchRule NO_CLASS_INITIALIZER_LOADS_LZ4 =
+            fields().that()
+                    .haveRawType(JavaClass.Predicates.resideInAPackage("net.jpountz.."))
+                    .should()
+                    .notBeStatic()
+                    .because("virtual threads that wait for an initializer keep their carriers");
 
     @ArchTest
     static final ArchRule importsOnlyLowerLayers =

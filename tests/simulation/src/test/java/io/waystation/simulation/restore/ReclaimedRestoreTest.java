@@ -48,6 +48,8 @@ final class ReclaimedRestoreTest {
             cluster.admin().post("/cluster-backups", Map.of());
             Restores.awaitClusterBackups(cluster, 2);
             assertTimeIsRefusedBeforehand(cluster, betweenMs);
+            assertTopicIsCopied(cluster, "orders", kept.size());
+            assertTopicIsCopied(cluster, "bulk", 0);
             cluster.send("after the backup");
 
             Restores.start(cluster, Map.of());
@@ -63,6 +65,25 @@ final class ReclaimedRestoreTest {
                 }
             }
         }
+    }
+
+    private static void assertTopicIsCopied(EmbeddedCluster cluster, String topic, int messages)
+            throws Exception {
+        String path =
+                "/operations/"
+                        + cluster.admin()
+                                .post(
+                                        "/restore/topic",
+                                        Map.of("topic", topic, "name", topic + "-copy"))
+                                .path("id")
+                                .asText();
+        cluster.await(
+                "the copy",
+                () -> !cluster.admin().get(path).path("state").asText().equals("RUNNING"));
+        String result = cluster.admin().get(path).path("step").asText();
+        assertTrue(
+                result.contains("has %1$d messages; the backup has %1$d ".formatted(messages)),
+                result);
     }
 
     private static void assertTimeIsRefusedBeforehand(EmbeddedCluster cluster, long timeMs) {

@@ -7,12 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import io.waystation.simulation.cluster.MountedDisk;
 import io.waystation.simulation.cluster.RawClient;
 import io.waystation.simulation.embedded.ApiPort;
 import io.waystation.simulation.embedded.EmbeddedCluster;
 import io.waystation.simulation.embedded.EmbeddedCluster.Shape;
 import io.waystation.simulation.embedded.EmbeddedNode;
 import io.waystation.simulation.embedded.NodeApi;
+import io.waystation.simulation.storage.DiskTurnoverTest;
 import io.waystation.store.lmdb.env.Directories;
 import io.waystation.wire.ResponseCode;
 
@@ -24,6 +26,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -193,6 +196,72 @@ final class TopicRestoreTest {
             restore(cluster, "orders --as orders --target " + target);
             cluster.assertMessages("of the other group", "before the gap", "after the gap");
         }
+    }
+
+    @Test
+    void needsRoomOnlyForTheTopicOnADiskThatItsGroupHalfFills() throws Exception {
+        List<MountedDisk> disks = new ArrayList<>();
+        try (EmbeddedCluster cluster =
+                new EmbeddedCluster(
+                        directory,
+                        Shape.STANDALONE,
+                        1,
+                        DiskTurnoverTest.SETTINGS,
+                        home -> disks.add(new MountedDisk(home, 96)))) {
+            List<String> bodies = IntStream.range(0, 100).mapToObj(i -> "m" + i).toList();
+            try (RawClient client = new RawClient(cluster.master(), 20_000)) {
+                for (String body : bodies) {
+                    cluster.send(body);
+                    assertEquals(
+                            ResponseCode.SUCCESS, client.send("bulk", "x".repeat(400_000)).code());
+                }
+            }
+            Restores.backUpCluster(cluster, directory.resolve("backups"));
+
+            awaitDone(cluster, startCopy(cluster.admin()));
+            assertEquals(bodies, read(cluster, "copy"));
+        } finally {
+            for (MountedDisk disk : disks) {
+                disk.close();
+            }
+        }
+    }
+
+    @Test
+    void aPointInTimeHasThePurgesAndUndeletesBeforeIt() throws Exception {
+        try (EmbeddedCluster cluster =
+                        new EmbeddedCluster(directory, Shape.STANDALONE, 1, Map.of());
+                ApiPort port = new ApiPort(cluster.nodes.getFirst())) {
+            port.signInAsAdministrator();
+            EmbeddedNode node = cluster.nodes.getFirst();
+            cluster.send("first");
+            node.execute("topic", "delete", "orders");
+            Restores.backUpCluster(cluster, directory.resolve("backups"));
+            node.execute("undelete", "topic", "orders");
+            cluster.send("second");
+            Instant undeleted = pointInTime(cluster);
+            node.execute("retention", "purge", "orders", "--yes");
+            cluster.send("third");
+            Instant purged = pointInTime(cluster);
+            cluster.send("later");
+            cluster.admin().post("/cluster-backups", Map.of());
+            Restores.awaitClusterBackups(cluster, 2);
+
+            restore(cluster, "orders --as undeleted --until " + undeleted);
+            restore(cluster, "orders --as purged --until " + purged);
+            restore(cluster, "orders --as newest");
+
+            assertEquals(List.of("first", "second"), read(cluster, "undeleted"));
+            assertEquals(List.of("third"), read(cluster, "purged"));
+            assertEquals(List.of("third", "later"), read(cluster, "newest"));
+        }
+    }
+
+    /** Returns the time, once later writes can no longer have the same millisecond. */
+    private static Instant pointInTime(EmbeddedCluster cluster) throws Exception {
+        long nowMs = System.currentTimeMillis();
+        cluster.await("the next millisecond", () -> System.currentTimeMillis() > nowMs);
+        return Instant.ofEpochMilli(nowMs);
     }
 
     private static String startCopy(NodeApi api) {

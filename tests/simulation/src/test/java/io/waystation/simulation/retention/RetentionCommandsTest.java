@@ -31,6 +31,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /** The rules of retention as an operator meets them, on two whole nodes. */
 @Tag("full")
@@ -151,6 +152,17 @@ final class RetentionCommandsTest {
                     report::toString);
         }
         assertTrue(run("retention removals reminders").contains("DISCARDED"));
+
+        String token =
+                admin.post("/tokens", Map.of("name", "test", "role", "viewer"))
+                        .path("token")
+                        .asText();
+        assertEquals(
+                Set.of(""),
+                Set.copyOf(
+                        admin.withToken(token)
+                                .get("/topics/reminders/removals")
+                                .findValuesAsText("origin")));
     }
 
     private void create(String topic) throws Exception {

@@ -45,7 +45,7 @@ import javax.jms.Topic;
 @Tag("full")
 @Tag("simulation")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
-final class DiskTurnoverTest {
+public final class DiskTurnoverTest {
     private static final int NODES = 3;
     private static final int DISK_MIB = 96;
     private static final int SEGMENT_MIB = 2;
@@ -56,7 +56,9 @@ final class DiskTurnoverTest {
 
     private static final int BODY_BYTES = 256 << 10;
     private static final Message TRAFFIC = Message.of("traffic", new byte[BODY_BYTES]);
-    static final Map<String, String> SETTINGS =
+
+    /** The settings of a node with a disk of about 100 MiB. */
+    public static final Map<String, String> SETTINGS =
             Map.of(
                     "broker.defaultQueues", "1",
                     "store.segment.bytes", SEGMENT_MIB + "MB",

@@ -5,7 +5,9 @@ import com.vaadin.flow.component.html.Span;
 
 import io.waystation.management.messaging.retention.TopicRemovals;
 import io.waystation.management.messaging.retention.TopicRemovals.Removal;
+import io.waystation.spi.text.Text;
 import io.waystation.webapp.ui.DataGrid;
+import io.waystation.webapp.ui.ErrorMessages;
 import io.waystation.webapp.ui.Formats;
 import io.waystation.webapp.ui.Rows;
 
@@ -35,7 +37,7 @@ final class RemovalsTable extends Div {
 
     void show(TopicRemovals.Report report) {
         rows.show(report.removals());
-        unknown.setVisible(!report.unknownIn().isEmpty());
-        unknown.setText(getTranslation("removals.unknown", String.join(", ", report.unknownIn())));
+        unknown.setVisible(!report.problems().isEmpty());
+        unknown.setText(ErrorMessages.translate(Text.join(". ", report.problems())));
     }
 }

@@ -1,5 +1,8 @@
 package io.waystation.broker.group.format;
 
+import static io.waystation.broker.group.format.StoredMessageDecoder.NAME_END;
+import static io.waystation.broker.group.format.StoredMessageDecoder.VALUE_END;
+
 import io.waystation.spi.log.MessageEntry;
 
 import org.jspecify.annotations.Nullable;
@@ -26,12 +29,6 @@ public final class PendingMessage {
     private static final int TAGS_AT = 2 * Long.BYTES;
     private static final int KEY_COUNT_AT = TAGS_AT + Integer.BYTES;
     private static final int KEYS_AT = KEY_COUNT_AT + Integer.BYTES;
-
-    private static final int LONG_TOPIC_MAGIC = 0xDAA320AB;
-    private static final char NAME_END = 1;
-    private static final char VALUE_END = 2;
-    private static final int HOST_V4 = 8;
-    private static final int HOST_V6 = 20;
 
     private final ByteBuffer body;
 
@@ -125,20 +122,8 @@ public final class PendingMessage {
         long[] keys = new long[entry.getShort(KEY_COUNT_AT)];
         entry.slice(KEYS_AT, keys.length * Long.BYTES).asLongBuffer().get(keys);
         int at = MessageEntry.prefixLength(keys.length);
-        return new Decoder(entry.slice(at, entry.limit() - at))
+        return new StoredMessageDecoder(entry.slice(at, entry.limit() - at))
                 .content(entry.getInt(TAGS_AT), keys);
-    }
-
-    /** Returns a property of a message in its stored format, or null if it has no such property. */
-    public static @Nullable String property(ByteBuffer message, String name) {
-        ByteBuffer properties =
-                new Decoder(message.slice()).content(0, new long[0]).draft().properties();
-        String all = VALUE_END + StandardCharsets.UTF_8.decode(properties).toString() + VALUE_END;
-        String label = VALUE_END + name + NAME_END;
-        int at = all.indexOf(label);
-        return at < 0
-                ? null
-                : all.substring(at + label.length(), all.indexOf(VALUE_END, at + label.length()));
     }
 
     /**
@@ -175,66 +160,6 @@ public final class PendingMessage {
                     .reconsumed(draft.reconsumeTimes())
                     .tagged(draft.tagsHash())
                     .withCluster(true);
-        }
-    }
-
-    /**
-     * Decodes a stored message field by field. The system flag determines the length of the host
-     * fields.
-     */
-    private static final class Decoder {
-        private final ByteBuffer in;
-
-        Decoder(ByteBuffer message) {
-            in = message;
-        }
-
-        Content content(int tagsHash, long[] keys) {
-            in.position(Integer.BYTES);
-            boolean hasLongTopic = in.getInt() == LONG_TOPIC_MAGIC;
-            int bodyCrc = in.getInt();
-            int queueId = in.getInt();
-            int flag = in.getInt();
-            skip(2 * Long.BYTES);
-            int systemFlag = in.getInt();
-            long bornTimeMs = in.getLong();
-            ByteBuffer bornHost =
-                    take((systemFlag & SystemFlags.BORN_HOST_IPV6) == 0 ? HOST_V4 : HOST_V6);
-            long storeTimeMs = in.getLong();
-            skip((systemFlag & SystemFlags.STORE_HOST_IPV6) == 0 ? HOST_V4 : HOST_V6);
-            int reconsumeTimes = in.getInt();
-            skip(Long.BYTES);
-            ByteBuffer messageBody = take(in.getInt());
-            ByteBuffer topic = take(hasLongTopic ? in.getShort() : in.get());
-            // Ignore the properties length, because it overflowed in some retry messages that
-            // earlier releases stored.
-            skip(Short.BYTES);
-            ByteBuffer properties = take(in.remaining());
-            MessageDraft draft =
-                    new MessageDraft(messageBody, properties)
-                            .checked(bodyCrc)
-                            .flagged(flag, systemFlag)
-                            .born(bornTimeMs, bornHost)
-                            .reconsumed(reconsumeTimes)
-                            .tagged(tagsHash)
-                            .keyed(keys, keys.length)
-                            .withCluster(true);
-            return new Content(
-                    StandardCharsets.UTF_8.decode(topic).toString(),
-                    queueId,
-                    storeTimeMs,
-                    in.limit(),
-                    draft);
-        }
-
-        private void skip(int bytes) {
-            in.position(in.position() + bytes);
-        }
-
-        private ByteBuffer take(int bytes) {
-            ByteBuffer taken = in.slice(in.position(), bytes);
-            skip(bytes);
-            return taken;
         }
     }
 }

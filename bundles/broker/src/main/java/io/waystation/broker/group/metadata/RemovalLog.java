@@ -16,10 +16,13 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -53,9 +56,10 @@ public final class RemovalLog implements GroupFeature {
     /**
      * A topic's records.
      *
+     * @param omitted the number of older records beyond {@link #LISTED_MAX}
      * @param isRecording false below feature level 5, where removals leave no record
      */
-    public record Listing(List<Removal> removals, boolean isRecording) {}
+    public record Listing(List<Removal> removals, int omitted, boolean isRecording) {}
 
     /**
      * Creates the log.
@@ -76,16 +80,29 @@ public final class RemovalLog implements GroupFeature {
         this.dispatcher = dispatcher;
     }
 
-    /** Replies with a topic's records. Thread-safe; a replica that is not master refuses it. */
+    /**
+     * Replies with a topic's latest records, in no order. Thread-safe; a replica that is not master
+     * refuses it.
+     */
     public void list(String topic, Reply<Listing> reply) {
         dispatcher.post(
                 () -> {
-                    List<Removal> found = new ArrayList<>();
+                    Queue<Removal> latest =
+                            new PriorityQueue<>(Comparator.comparingLong(Removal::lastMs));
+                    int[] omitted = {0};
                     Removal.scanTopic(
                             store.state(),
                             topic,
-                            each -> found.add(each) && found.size() < LISTED_MAX);
-                    reply.done(new Listing(found, isEnabled.getAsBoolean()));
+                            each -> {
+                                latest.add(each);
+                                if (latest.size() > LISTED_MAX) {
+                                    latest.remove();
+                                    omitted[0]++;
+                                }
+                                return true;
+                            });
+                    reply.done(
+                            new Listing(List.copyOf(latest), omitted[0], isEnabled.getAsBoolean()));
                 },
                 reply);
     }

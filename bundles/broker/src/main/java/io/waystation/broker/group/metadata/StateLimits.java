@@ -52,6 +52,11 @@ public final class StateLimits {
         OFFSETS.report(state.offsetCount(), alarms);
     }
 
+    /** Returns whether a consumer group can be refused its first offset, and so stay unknown. */
+    public static boolean isAtOffsetLimit(GroupState state) {
+        return state.offsetCount() >= OFFSETS_MAX;
+    }
+
     @Nullable Refusal checkNewTopic(String name) {
         int reserved = Names.isRetry(name) || Names.isDeadLetter(name) ? RETRY_TOPICS_RESERVED : 0;
         return check(TOPICS.subject(), state.topics().size(), TOPICS_MAX + reserved);

@@ -7,6 +7,7 @@ import io.waystation.broker.group.format.Deletion;
 import io.waystation.broker.group.format.Names;
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.metadata.OffsetWriter;
+import io.waystation.broker.group.metadata.StateLimits;
 import io.waystation.broker.group.state.GroupState;
 import io.waystation.broker.group.state.GroupView;
 import io.waystation.spi.GroupName;
@@ -109,7 +110,10 @@ public final class ReaderSync implements GroupFeature {
             current.announcer.accept(due);
         }
         Progress now = new Progress(current.announced.revision(), parts.view.settingsVersion());
-        if (!now.equals(adopted)) {
+        if (StateLimits.isAtOffsetLimit(parts.state)) {
+            // Retention keeps everything meanwhile, and runs after this feature once there is room.
+            adopted = null;
+        } else if (!now.equals(adopted)) {
             dispatcher.run(
                     () -> adopted = adopt(current.announced.outside(group)) ? now : null, _ -> {});
         }

@@ -2,6 +2,7 @@ package io.waystation.broker.group.retention;
 
 import io.waystation.broker.group.format.Names;
 import io.waystation.broker.group.format.TopicSettings;
+import io.waystation.broker.group.metadata.StateLimits;
 import io.waystation.broker.group.state.GroupState;
 import io.waystation.broker.group.state.StoredQueues;
 import io.waystation.spi.WaystationException;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +31,8 @@ import java.util.stream.IntStream;
 /**
  * Finds unread messages from the applied consumer offsets and the queue indexes, without reading
  * messages. A consumer group reads a topic if it has an offset in any of the topic's queues; a
- * topic without such a group is entirely unread. Used on the group's executor.
+ * topic without such a group is entirely unread. So is every topic while new offsets are refused,
+ * because it may have a reader that could not be recorded. Used on the group's executor.
  */
 final class UnreadScanner {
     private static final Logger LOG = LoggerFactory.getLogger(UnreadScanner.class);
@@ -87,7 +90,15 @@ final class UnreadScanner {
             // The trace topic needs no consumer group, because its records are only queried by key.
             boolean needsNoGroup =
                     topic.name().equals(Names.TRACE_TOPIC) || isTrackedByHold.test(topic.name());
-            return byTopic.getOrDefault(topic.number(), needsNoGroup ? Set.of() : Set.of(NO_GROUP));
+            Set<String> known =
+                    byTopic.getOrDefault(
+                            topic.number(), needsNoGroup ? Set.of() : Set.of(NO_GROUP));
+            if (!StateLimits.isAtOffsetLimit(state)) {
+                return known;
+            }
+            Set<String> withRefused = new HashSet<>(known);
+            withRefused.add(NO_GROUP);
+            return withRefused;
         }
     }
 

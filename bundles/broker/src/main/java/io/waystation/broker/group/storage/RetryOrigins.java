@@ -1,7 +1,7 @@
 package io.waystation.broker.group.storage;
 
 import io.waystation.broker.group.format.Names;
-import io.waystation.broker.group.format.PendingMessage;
+import io.waystation.broker.group.format.StoredMessageDecoder;
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.state.GroupState;
 import io.waystation.spi.WaystationException;
@@ -125,7 +125,7 @@ final class RetryOrigins {
                 new QueueIndex.Limits(1, 1, 1),
                 _ -> true,
                 (_, message) -> {
-                    String origin = PendingMessage.property(message, "RETRY_TOPIC");
+                    String origin = StoredMessageDecoder.property(message, "RETRY_TOPIC");
                     bytes.merge(
                             origin == null ? "" : origin, (long) message.remaining(), Long::sum);
                     return true;

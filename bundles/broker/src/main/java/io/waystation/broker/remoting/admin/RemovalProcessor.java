@@ -37,6 +37,7 @@ record RemovalProcessor(RemovalLog log) {
     private static Map<String, String> table(RemovalLog.Listing listing) {
         Map<String, String> table = new LinkedHashMap<>();
         table.put("isRecording", Boolean.toString(listing.isRecording()));
+        table.put("omitted", Integer.toString(listing.omitted()));
         for (int i = 0; i < listing.removals().size(); i++) {
             Removal removal = listing.removals().get(i);
             table.put(

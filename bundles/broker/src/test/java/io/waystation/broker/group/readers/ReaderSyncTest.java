@@ -7,9 +7,11 @@ import io.waystation.broker.group.config.GroupSetup;
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.memory.MemoryGroupStore;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
+import java.util.stream.LongStream;
 
 /** Two broker groups that share the topic T, whose messages stay until they are consumed. */
 final class ReaderSyncTest {
@@ -92,6 +94,31 @@ final class ReaderSyncTest {
         }
         advanceMs(10 * MINUTE_MS);
         assertEquals(List.of(-1L, -1L), List.of(offset(first, "g"), offset(second, "g")));
+    }
+
+    @Test
+    @Tag("full")
+    @Tag("node")
+    void aReaderKeepsItsMessagesWhileTheOffsetLimitLeavesItNoOffset() {
+        send(second, 10);
+        commit(second, "online", 10);
+        long[] otherQueues = LongStream.range(0, 1_000).map(id -> (99L << 32) + id).toArray();
+        for (int i = 0; i < 1_000; i++) {
+            second.engine
+                    .offsets()
+                    .updateOffsets("g" + i, otherQueues, new long[1_000], second.completion(""));
+            second.executor.run();
+        }
+        send(first, 1);
+        commit(first, "offline", 1);
+        advanceMs(6 * MINUTE_MS);
+        assertEquals(-1, offset(second, "offline"));
+        assertEquals(10, second.bodies("T", 0).size());
+
+        second.engine.topics().deleteGroup("g0", true, second.completion(""));
+        advanceMs(20_000);
+        assertEquals(0, offset(second, "offline"));
+        assertEquals(10, second.bodies("T", 0).size());
     }
 
     private void sendAndCommitInBoth() {

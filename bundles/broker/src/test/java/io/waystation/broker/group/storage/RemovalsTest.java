@@ -57,6 +57,19 @@ final class RemovalsTest extends StorageFixture {
     }
 
     @Test
+    void beyondTheLimitOfAListingTheOldestAreOnlyCounted() {
+        for (int i = 0; i < RemovalLog.LISTED_MAX + 2; i++) {
+            store("T", 1);
+            purge("user" + i);
+            group.environment.advanceMs(1);
+        }
+        assertEquals(2, listing().omitted());
+        assertEquals(
+                List.of("OPERATOR user2 1 1"),
+                records().stream().filter(each -> each.matches("OPERATOR user[012] .*")).toList());
+    }
+
+    @Test
     void areDroppedAfterThirtyDays() {
         store("T", 1);
         purge("ann");

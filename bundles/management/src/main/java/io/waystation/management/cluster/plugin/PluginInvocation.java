@@ -2,6 +2,7 @@ package io.waystation.management.cluster.plugin;
 
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.Rejection;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,7 +48,8 @@ final class PluginInvocation<T> {
         try {
             return result.get(deadlineNs - System.nanoTime(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
-            throw new ManagementException(Reason.FAILED, "no response within " + timeoutMs + " ms");
+            throw Reason.FAILED.because(
+                    "PLUGIN_CALL_TIMEOUT", "no response within {0} ms", timeoutMs);
         } catch (ExecutionException e) {
             LOG.debug("A call to plugin {} failed", plugin, e.getCause());
             throw new ManagementException(
@@ -58,7 +60,7 @@ final class PluginInvocation<T> {
                     e.getCause());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new ManagementException(Reason.FAILED, "interrupted");
+            throw Rejection.INTERRUPTED.exception();
         }
     }
 }

@@ -16,6 +16,7 @@ import io.waystation.controller.admin.MetadataSource.Subscription;
 import io.waystation.controller.admin.TopologyAdmin;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.Rejection;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
@@ -247,7 +248,7 @@ public final class Controller {
             throw new ManagementException(Reason.FAILED, ControllerErrors.TIMEOUT, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new ManagementException(Reason.FAILED, "Interrupted", e);
+            throw Rejection.INTERRUPTED.exception().causedBy(e);
         }
     }
 }

@@ -186,9 +186,8 @@ record RollingRestart(
                 healthy = 0;
             }
         } while (isWaiting || healthy > 0 || System.nanoTime() - startNs < timeout.toNanos());
-        throw new ManagementException(
-                Reason.FAILED,
-                "%s within %d s. %s".formatted(failure, timeout.toSeconds(), problem));
+        throw Reason.FAILED.because(
+                "ROLLING_TIMEOUT", "{0} within {1} s. {2}", failure, timeout.toSeconds(), problem);
     }
 
     private static String problem(RollingPlan now, NodeRelease before) {

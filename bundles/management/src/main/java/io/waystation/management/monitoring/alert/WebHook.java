@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import io.waystation.controller.KeyValues;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.Rejection;
 import io.waystation.management.core.outbound.ClientTls;
 import io.waystation.management.core.outbound.Outbound;
 import io.waystation.management.core.outbound.OutboundHttp;
@@ -145,7 +146,7 @@ record WebHook(URI uri, WebHookFormat format, String secret, Outbound outbound)
             throw unreachable(e).causedBy(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new ManagementException(Reason.FAILED, "Interrupted", e);
+            throw Rejection.INTERRUPTED.exception().causedBy(e);
         }
     }
 

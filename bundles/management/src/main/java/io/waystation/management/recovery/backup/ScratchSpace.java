@@ -34,6 +34,17 @@ public final class ScratchSpace {
      * @throws ManagementException FAILED if that many bytes would make retention delete messages
      */
     public Path reserve(long bytes) {
+        require(bytes);
+        return newDirectory();
+    }
+
+    /** Returns an absent directory, which the caller deletes. */
+    public Path newDirectory() {
+        return root.resolve(UUID.randomUUID().toString());
+    }
+
+    /** Fails like {@link #reserve} if that many more bytes do not fit. */
+    public void require(long bytes) {
         File disk = node.data().toFile();
         long size = disk.getTotalSpace() - disk.getFreeSpace() + disk.getUsableSpace();
         if (disk.getUsableSpace() - bytes < size / 100 * (100 - usedPercentMax)) {
@@ -45,6 +56,5 @@ public final class ScratchSpace {
                     Math.ceilDiv(bytes, 1 << 20),
                     usedPercentMax);
         }
-        return root.resolve(UUID.randomUUID().toString());
     }
 }

@@ -5,8 +5,6 @@ import io.waystation.client.WaystationException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.core.connect.Cluster;
 import io.waystation.management.core.connect.CopyProperties;
-import io.waystation.spi.Check;
-import io.waystation.spi.store.QueueIndex;
 import io.waystation.wire.body.MessageQueue;
 import io.waystation.wire.message.StoredMessage;
 
@@ -25,54 +23,49 @@ final class QueueCopy {
      */
     private static final String ORIGIN = "WAYSTATION_RESTORED";
 
-    private static final QueueIndex.Limits PAGE = new QueueIndex.Limits(64, 256 << 10, 64);
+    private static final int MESSAGES_PER_STEP_MAX = 64;
 
     private final Cluster cluster;
     private final String group;
-    private final QueueIndex source;
     private final MessageQueue target;
+    private final NavigableMap<Long, ByteBuffer> waiting = new TreeMap<>();
+
+    /** The original offset before which everything is copied. */
     private long offset;
+
     private boolean isOffsetKnown;
 
     /** Creates a copy. Groups that share a target must be copied in the order of their names. */
-    QueueCopy(Cluster cluster, String group, QueueIndex source, MessageQueue target) {
+    QueueCopy(Cluster cluster, String group, MessageQueue target) {
         this.cluster = cluster;
         this.group = group;
-        this.source = source;
         this.target = target;
-        offset = source.minOffset();
     }
 
-    /** Returns the number of messages that are not known to be copied. */
-    long remaining() {
-        return source.nextOffset() - offset - source.holesFrom(offset);
+    /** Keeps the backup's next message until {@link #advance} has sent it. */
+    void add(long at, ByteBuffer stored) {
+        if (at >= offset) {
+            waiting.put(at, ByteBuffer.allocate(stored.remaining()).put(stored.duplicate()).flip());
+        }
+    }
+
+    /** Returns the number of added messages that are not known to be copied. */
+    int remaining() {
+        return waiting.size();
     }
 
     /** Copies the next few messages. It can be called again after a {@link WaystationException}. */
     void advance() {
         if (!isOffsetKnown) {
             offset = resumeOffset();
+            waiting.headMap(offset).clear();
         }
         isOffsetKnown = false;
-        NavigableMap<Long, ByteBuffer> page = new TreeMap<>();
-        // Sending from the sink would keep the store's read transaction open.
-        long next =
-                source.read(
-                                offset,
-                                PAGE,
-                                _ -> true,
-                                (at, bytes) -> {
-                                    page.put(
-                                            at,
-                                            ByteBuffer.allocate(bytes.remaining())
-                                                    .put(bytes.duplicate())
-                                                    .flip());
-                                    return true;
-                                })
-                        .nextOffset();
-        Check.that(next > offset || remaining() == 0, "no message after offset %s", offset);
-        page.forEach(this::send);
-        offset = next;
+        for (int i = 0; i < MESSAGES_PER_STEP_MAX && !waiting.isEmpty(); i++) {
+            Map.Entry<Long, ByteBuffer> next = waiting.firstEntry();
+            send(next.getKey(), next.getValue());
+            waiting.remove(next.getKey());
+        }
         isOffsetKnown = true;
     }
 
@@ -88,7 +81,7 @@ final class QueueCopy {
         Puller puller = cluster.client().puller(Cluster.CONSOLE_GROUP);
         long end = puller.maxOffset(target);
         if (end == puller.minOffset(target)) {
-            return source.minOffset();
+            return 0;
         }
         String origin =
                 puller.pull(target, end - 1, "*", 1, 0).messages().stream()
@@ -105,9 +98,8 @@ final class QueueCopy {
         String[] parts = origin.split(" ", -1);
         int order = parts[0].compareTo(group);
         if (order == 0) {
-            return Math.clamp(
-                    Long.parseLong(parts[1]) + 1, source.minOffset(), source.nextOffset());
+            return Long.parseLong(parts[1]) + 1;
         }
-        return order < 0 ? source.minOffset() : source.nextOffset();
+        return order < 0 ? 0 : Long.MAX_VALUE;
     }
 }

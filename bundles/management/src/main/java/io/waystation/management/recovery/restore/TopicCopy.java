@@ -14,7 +14,9 @@ import io.waystation.wire.body.MessageQueue;
 import io.waystation.wire.body.QueueData;
 import io.waystation.wire.body.TopicConfig;
 
+import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -22,11 +24,12 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
+import java.util.function.Consumer;
 
 /** Writes the parts of a backup's topic to a new topic. Confined to the thread of its operation. */
 final class TopicCopy {
     private static final int QUEUES_AT_ONCE = 16;
+    private static final int BUFFERED_BYTES_MAX = 4 << 20;
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
     private static final long STALL_NS_MAX = TimeUnit.MINUTES.toNanos(2);
     private static final long REPORT_INTERVAL_NS = TimeUnit.SECONDS.toNanos(3);
@@ -54,55 +57,99 @@ final class TopicCopy {
     /**
      * Copies a group's part, except what an earlier owner has copied. Call it in the order of the
      * groups' names.
+     *
+     * @param reader passes the part to a sink, if the group has one
      */
-    void add(String group, BackupTopics.Content part) {
-        String host = groups.contains(group) ? group : groups.getFirst();
-        advancedNs = System.nanoTime();
-        if (!hasParts && execution.operation().fence() == 1) {
-            // Somebody may have taken the name during the download.
-            persist(() -> requireUnused(cluster, name));
-        }
-        hasParts = true;
-        persist(() -> putTopic(host, part));
-        List<QueueCopy> queues =
-                IntStream.range(0, part.queues().size())
-                        .mapToObj(
-                                id ->
-                                        new QueueCopy(
-                                                cluster,
-                                                group,
-                                                part.queues().get(id),
-                                                new MessageQueue(name, host, id)))
-                        .toList();
-        long total = remaining(queues);
-        messages += total;
-        long reportedNs = System.nanoTime() - REPORT_INTERVAL_NS;
+    void add(String group, Consumer<BackupTopics.Sink> reader) {
         try (ExecutorService threads =
                 Executors.newFixedThreadPool(
                         QUEUES_AT_ONCE,
                         Thread.ofPlatform().daemon().name("topic-restore").factory())) {
+            Part part = new Part(group, threads);
+            reader.accept(part);
+            part.flush();
+        }
+    }
+
+    /** Collects the messages of one group, and sends them whenever the buffer is full. */
+    private final class Part implements BackupTopics.Sink {
+        private final String group;
+        private final String host;
+        private final Executor threads;
+        private final List<QueueCopy> queues = new ArrayList<>();
+        private boolean isOrdered;
+        private long received;
+        private long bufferedBytes;
+        private long reportedNs = System.nanoTime() - REPORT_INTERVAL_NS;
+
+        Part(String group, Executor threads) {
+            this.group = group;
+            this.threads = threads;
+            host = groups.contains(group) ? group : groups.getFirst();
+        }
+
+        @Override
+        public void begin(int queueCount, boolean isOrdered) {
+            this.isOrdered = isOrdered;
+            advancedNs = System.nanoTime();
+            if (!hasParts && execution.operation().fence() == 1) {
+                // Somebody may have taken the name during the download.
+                persist(() -> requireUnused(cluster, name));
+            }
+            hasParts = true;
+            widen(queueCount);
+        }
+
+        @Override
+        public void message(int queueId, long offset, ByteBuffer stored) {
+            if (queueId >= queues.size()) {
+                widen(queueId + 1);
+            }
+            queues.get(queueId).add(offset, stored);
+            received++;
+            messages++;
+            bufferedBytes += stored.remaining();
+            if (bufferedBytes >= BUFFERED_BYTES_MAX) {
+                flush();
+            }
+        }
+
+        private void widen(int queueCount) {
+            for (int id = queues.size(); id < queueCount; id++) {
+                queues.add(new QueueCopy(cluster, group, new MessageQueue(name, host, id)));
+            }
+            advancedNs = System.nanoTime();
+            persist(() -> putTopic(host, queueCount, isOrdered));
+        }
+
+        void flush() {
+            advancedNs = System.nanoTime();
             while (remaining(queues) > 0) {
-                if (System.nanoTime() - reportedNs >= REPORT_INTERVAL_NS) {
-                    reportedNs = System.nanoTime();
-                    execution.report(
-                            Text.of(
-                                    "TOPIC_RESTORE_COPYING",
-                                    "Copying the messages of group {0}: {1} of {2}",
-                                    group,
-                                    total - remaining(queues),
-                                    total));
-                    // An owner that is cut off must not write beside its successor.
-                    execution.awaitConfirmation();
-                }
+                reportIfDue();
                 persist(
                         () -> {
                             if (mayHaveSendsInFlight) {
-                                putTopic(host, part);
+                                putTopic(host, queues.size(), isOrdered);
                             }
                             mayHaveSendsInFlight = true;
                             advance(queues, threads);
                             mayHaveSendsInFlight = false;
                         });
+            }
+            bufferedBytes = 0;
+        }
+
+        private void reportIfDue() {
+            if (System.nanoTime() - reportedNs >= REPORT_INTERVAL_NS) {
+                reportedNs = System.nanoTime();
+                execution.report(
+                        Text.of(
+                                "TOPIC_RESTORE_COPYING",
+                                "Copying the messages of group {0}: {1} so far",
+                                group,
+                                received - remaining(queues)));
+                // An owner that is cut off must not write beside its successor.
+                execution.awaitConfirmation();
             }
         }
     }
@@ -117,16 +164,13 @@ final class TopicCopy {
      * Creates or widens the topic. The master confirms even an unchanged topic only after it has
      * committed all earlier writes, so the queues then show the sends whose outcome was unknown.
      */
-    private void putTopic(String host, BackupTopics.Content part) {
+    private void putTopic(String host, int queues, boolean isOrdered) {
         GroupTopics topics = cluster.admin().topicsOf(host);
-        int queues = part.queues().size();
         int permissions = QueueData.PERM_READ | QueueData.PERM_WRITE;
         topics.put(
                 topics.find(name)
                         .filter(existing -> existing.writeQueueNums() >= queues)
-                        .orElse(
-                                new TopicConfig(
-                                        name, queues, queues, permissions, part.isOrdered())));
+                        .orElse(new TopicConfig(name, queues, queues, permissions, isOrdered)));
     }
 
     private static long remaining(List<QueueCopy> queues) {

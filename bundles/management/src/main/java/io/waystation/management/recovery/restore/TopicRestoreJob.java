@@ -20,8 +20,9 @@ import io.waystation.management.recovery.backup.repository.BackupCatalog;
 import io.waystation.management.recovery.backup.repository.BackupChoice;
 import io.waystation.management.recovery.backup.repository.BackupTarget;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.store.BackupProgress;
+import io.waystation.spi.store.BackupRecords;
 import io.waystation.spi.store.BackupRestores;
+import io.waystation.spi.store.BackupSource;
 import io.waystation.spi.store.BackupTopics;
 import io.waystation.spi.text.Text;
 
@@ -30,13 +31,11 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
-/** Unpacks a backup one group at a time, and copies one topic out of each. Thread-safe. */
+/** Reads a backup one segment at a time, and copies one topic out of it. Thread-safe. */
 public final class TopicRestoreJob implements Job {
-    /** Any gap will do, because nothing is written to an unpacked store. */
-    private static final long OFFSET_GAP = 1L << 20;
-
     private final RestoreParts node;
     private final Cluster cluster;
     private final ScratchSpace scratch;
@@ -121,13 +120,15 @@ public final class TopicRestoreJob implements Job {
                                 "TOPIC_RESTORE_READING",
                                 "Reading and verifying the backup of group {0}",
                                 group.name()));
-                // The download and the store exist side by side.
-                Path directory = scratch.reserve(2 * choice.bytes(group));
+                Path directory = scratch.newDirectory();
                 try {
-                    Path store =
-                            unpack(catalog, choice, group, directory, (_, _) -> execution.check());
-                    node.service(BackupTopics.class)
-                            .read(store, input.topic(), part -> copy.add(group.name(), part));
+                    BackupRecords records =
+                            open(catalog, choice, group.name(), directory, execution);
+                    copy.add(
+                            group.name(),
+                            sink ->
+                                    node.service(BackupTopics.class).stream(
+                                            records, input.topic(), sink));
                 } finally {
                     DirectoryTrees.discard(directory);
                 }
@@ -157,39 +158,24 @@ public final class TopicRestoreJob implements Job {
                 backup.warnings().stream());
     }
 
-    private Path unpack(
+    private BackupRecords open(
             BackupCatalog catalog,
             BackupChoice choice,
-            AvailableBackup.Copy group,
+            String group,
             Path directory,
-            BackupProgress progress) {
-        Path download = directory.resolve("download");
-        Path backup =
-                catalog.fetch(
-                        choice.backup().id(), group.name(), download.resolve("backup"), progress);
-        Path base =
-                choice.base(group.name())
-                        .map(
-                                each ->
-                                        catalog.fetch(
-                                                each.id(),
-                                                group.name(),
-                                                download.resolve("base"),
-                                                progress))
-                        .orElse(null);
-        Path store = directory.resolve("store");
-        long unused =
-                node.service(BackupRestores.class)
-                        .restore(
-                                new BackupRestores.Request(
-                                        backup,
-                                        base,
-                                        choice.untilMs(),
-                                        group.position() + OFFSET_GAP,
-                                        0),
-                                store,
-                                progress);
-        DirectoryTrees.discard(download);
-        return store;
+            Execution execution) {
+        BiFunction<AvailableBackup, String, BackupSource> source =
+                (backup, role) ->
+                        catalog.inParts(
+                                backup.id(),
+                                group,
+                                directory.resolve(role),
+                                scratch::require,
+                                execution::check);
+        return node.service(BackupRestores.class)
+                .open(
+                        source.apply(choice.backup(), "backup"),
+                        choice.base(group).map(base -> source.apply(base, "base")).orElse(null),
+                        choice.untilMs());
     }
 }

@@ -283,9 +283,13 @@ public final class Sites {
                         .filter(name -> requested.isEmpty() || name.value().equals(requested))
                         .toList();
         if (groups.isEmpty()) {
-            throw new ManagementException(
-                    ManagementException.Reason.NOT_FOUND,
-                    ("The DR link does not include broker group " + requested).strip());
+            throw requested.isEmpty()
+                    ? ManagementException.Reason.NOT_FOUND.because(
+                            "LINK_WITHOUT_GROUPS", "The DR link does not include any broker group")
+                    : ManagementException.Reason.NOT_FOUND.because(
+                            "LINK_LACKS_GROUP",
+                            "The DR link does not include broker group {0}",
+                            requested);
         }
         return groups;
     }

@@ -4,8 +4,11 @@ import io.waystation.spi.Check;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.file.DurableFiles;
+import io.waystation.spi.log.LogFrame;
 import io.waystation.spi.store.BackupOrigin;
 import io.waystation.spi.store.BackupProgress;
+import io.waystation.spi.store.BackupSource;
+import io.waystation.spi.store.RestoreLog;
 import io.waystation.spi.text.Text;
 import io.waystation.store.lmdb.env.Directories;
 
@@ -16,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
 
@@ -26,10 +30,45 @@ import java.util.stream.Collectors;
 public final class Backup {
     private final Path directory;
     private final Manifest manifest;
+    private final Consumer<Path> loader;
 
     private Backup(Path directory) {
+        this(directory, ManifestFile.read(directory), _ -> {});
+    }
+
+    private Backup(Path directory, Manifest manifest, Consumer<Path> loader) {
         this.directory = directory;
-        this.manifest = ManifestFile.read(directory);
+        this.manifest = manifest;
+        this.loader = loader;
+    }
+
+    /**
+     * Returns a backup whose parts are fetched and verified as they are read. It is not
+     * thread-safe, and can neither be verified nor restored as a whole.
+     */
+    static Backup inParts(BackupSource source) {
+        Path directory = source.fetch(Manifest.FILE_NAME);
+        Manifest manifest = ManifestFile.read(directory);
+        return new Backup(directory, manifest, new PartLoader(source, directory, manifest));
+    }
+
+    SnapshotReader snapshot() {
+        Path segments = directory.resolve("segments").normalize();
+        return new SnapshotReader(
+                directory,
+                manifest.files().stream()
+                        .map(file -> Directories.parent(file.in(directory)))
+                        .filter(parent -> segments.equals(parent.getParent()))
+                        .distinct()
+                        .sorted()
+                        .toList(),
+                loader);
+    }
+
+    /** Visits the frames that are newer than the snapshot. */
+    void visitTail(Consumer<LogFrame> visitor) {
+        loader.accept(RestoreLog.in(directory));
+        LogTail.visit(directory, visitor);
     }
 
     /**
@@ -104,17 +143,11 @@ public final class Backup {
         IntConsumer counter = count -> progress.copied(read[0] += count, bytes());
         try {
             for (BackupFile file : manifest.files()) {
-                Path path = path(file, directory);
-                if (!Files.isRegularFile(path)) {
-                    problems.add(path + " is missing");
-                } else if (Files.size(path) != file.bytes()
-                        || !HashedCopy.sha256(path, counter).equals(file.sha256())) {
-                    problems.add(path + " is corrupt: its checksum differs");
-                }
+                file.problem(directory, counter).ifPresent(problems::add);
             }
             Set<Path> known =
                     manifest.files().stream()
-                            .map(file -> path(file, directory))
+                            .map(file -> file.in(directory))
                             .collect(Collectors.toSet());
             for (Path path : BackupWriter.files(directory)) {
                 if (!known.contains(path) && !path.endsWith(Manifest.FILE_NAME)) {
@@ -210,22 +243,13 @@ public final class Backup {
             if (file.path().equals(BackupSet.MEMBER_MARK)) {
                 continue;
             }
-            Path target = path(file, staging);
+            Path target = file.in(staging);
             Directories.create(Directories.parent(target));
-            String sha256 = HashedCopy.copy(path(file, directory), target, count -> {});
+            String sha256 = HashedCopy.copy(file.in(directory), target, count -> {});
             if (!sha256.equals(file.sha256())) {
-                throw new IOException(path(file, directory) + " is corrupt");
+                throw new IOException(file.in(directory) + " is corrupt");
             }
             Directories.fsync(Directories.parent(target));
         }
-    }
-
-    private static Path path(BackupFile file, Path in) {
-        Path path = in.resolve(file.path()).normalize();
-        if (!path.startsWith(in.normalize())) {
-            throw new WaystationException(
-                    Category.ERROR, "Invalid backup file name " + file.path());
-        }
-        return path;
     }
 }

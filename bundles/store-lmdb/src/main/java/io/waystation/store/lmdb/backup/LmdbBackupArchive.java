@@ -8,12 +8,15 @@ import io.waystation.spi.file.DurableFiles;
 import io.waystation.spi.store.BackupArchive;
 import io.waystation.spi.store.BackupLog;
 import io.waystation.spi.store.BackupProgress;
+import io.waystation.spi.store.BackupRecords;
 import io.waystation.spi.store.BackupRestores;
 import io.waystation.spi.store.BackupSets;
+import io.waystation.spi.store.BackupSource;
 import io.waystation.spi.store.BackupSummary;
 import io.waystation.spi.store.StagedRestore;
 import io.waystation.spi.store.StoredBackup;
 
+import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Component;
 
 import java.io.IOException;
@@ -75,17 +78,8 @@ public final class LmdbBackupArchive implements BackupArchive, BackupSets, Backu
     public long restore(BackupRestores.Request request, Path store, BackupProgress progress) {
         Backup backup = verified(request.backup(), progress);
         Path baseDirectory = request.base();
-        // An empty base has no record from which the later backup could continue.
-        Backup base =
-                Optional.ofNullable(baseDirectory)
-                        .map(directory -> verified(directory, progress))
-                        .filter(each -> each.position() > 0)
-                        .orElse(null);
-        RestorePoint point =
-                request.untilMs() == 0
-                        ? RestorePoint.endOf(backup)
-                        : RestorePoint.atOrEmpty(
-                                Instant.ofEpochMilli(request.untilMs()), backup, base);
+        Backup base = baseDirectory == null ? null : verified(baseDirectory, progress);
+        RestorePoint point = point(backup, base, request.untilMs());
         Check.that(
                 request.nextPosition() > backup.position(),
                 "no offset gap after %s",
@@ -98,6 +92,23 @@ public final class LmdbBackupArchive implements BackupArchive, BackupSets, Backu
                     Category.ERROR, "The backup cannot be restored to " + store + ": " + e, e);
         }
         return point.position();
+    }
+
+    @Override
+    public BackupRecords open(BackupSource backup, @Nullable BackupSource base, long untilMs) {
+        return new RestoredRecords(
+                point(Backup.inParts(backup), base == null ? null : Backup.inParts(base), untilMs));
+    }
+
+    private static RestorePoint point(Backup backup, @Nullable Backup base, long untilMs) {
+        if (untilMs == 0) {
+            return RestorePoint.endOf(backup);
+        }
+        // An empty base has no record from which the later backup could continue.
+        return RestorePoint.atOrEmpty(
+                Instant.ofEpochMilli(untilMs),
+                backup,
+                base != null && base.position() > 0 ? base : null);
     }
 
     private static Backup verified(Path directory, BackupProgress progress) {

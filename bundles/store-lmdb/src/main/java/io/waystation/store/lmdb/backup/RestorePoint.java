@@ -34,12 +34,12 @@ public final class RestorePoint {
 
         static End of(Backup backup) {
             End[] end = {ofSnapshot(backup)};
-            LogTail.visit(backup.directory(), frame -> end[0] = end[0].after(frame));
+            backup.visitTail(frame -> end[0] = end[0].after(frame));
             return end[0];
         }
 
         static End ofSnapshot(Backup backup) {
-            SnapshotReader copy = new SnapshotReader(backup.directory());
+            SnapshotReader copy = backup.snapshot();
             StoredEnd end = copy.end();
             return new End(
                     end.index(),
@@ -102,7 +102,7 @@ public final class RestorePoint {
         End[] reached = {start(time, backup, base)};
         visit(
                 backup,
-                reached[0].index + 1,
+                reached[0],
                 frame -> {
                     End next = reached[0].after(frame);
                     if (isAfter(next, time)) {
@@ -119,15 +119,15 @@ public final class RestorePoint {
     }
 
     /**
-     * Visits a backup's log frames from an index on, until the visitor returns false. The
-     * snapshot's frames come first, then the unapplied frames stored with it.
+     * Visits a backup's log frames after a point, until the visitor returns false. The snapshot's
+     * frames come first, then the unapplied frames stored with it.
      */
-    private static void visit(Backup backup, long fromIndex, Predicate<LogFrame> visitor) {
+    private static void visit(Backup backup, End after, Predicate<LogFrame> visitor) {
+        long fromIndex = after.index + 1;
         boolean[] continues = {true};
-        new SnapshotReader(backup.directory())
-                .visit(fromIndex, frame -> continues[0] = visitor.test(frame));
-        LogTail.visit(
-                backup.directory(),
+        backup.snapshot()
+                .visit(fromIndex, after.position, frame -> continues[0] = visitor.test(frame));
+        backup.visitTail(
                 frame -> {
                     if (continues[0] && frame.index() >= fromIndex) {
                         continues[0] = visitor.test(frame);
@@ -140,10 +140,10 @@ public final class RestorePoint {
     }
 
     private static End start(Instant time, Backup backup, @Nullable Backup base) {
-        SnapshotReader log = new SnapshotReader(backup.directory());
+        SnapshotReader log = backup.snapshot();
         if (base == null) {
             Check.input(
-                    log.frame(1).isPresent(),
+                    log.frame(1, 0).isPresent(),
                     "Retention has deleted the start of the log in %s. Name a backup from before %s"
                             + " with --base",
                     backup.directory(),
@@ -156,10 +156,10 @@ public final class RestorePoint {
                 "The base %s has data from after %s. Use an earlier one",
                 base.directory(),
                 time);
-        Optional<LogFrame> common = log.frame(start.index);
+        Optional<LogFrame> common = log.frame(start.index, start.position);
         Check.input(
                 common.isPresent()
-                        && common.equals(new SnapshotReader(base.directory()).frame(start.index)),
+                        && common.equals(base.snapshot().frame(start.index, start.position)),
                 "The backup in %s does not continue %s: retention has deleted the log between them,"
                         + " or they have different histories",
                 backup.directory(),
@@ -207,12 +207,18 @@ public final class RestorePoint {
                 });
     }
 
-    private void replay(Consumer<LogFrame> out) {
-        long first = snapshot == null ? 1 : End.ofSnapshot(snapshot).index + 1;
-        if (first <= end.index) {
+    /** Returns the backup whose snapshot is restored; empty if the whole log is replayed. */
+    Optional<Backup> snapshot() {
+        return Optional.ofNullable(snapshot);
+    }
+
+    /** Visits the frames between the snapshot and this point. */
+    void replay(Consumer<LogFrame> out) {
+        End start = snapshot == null ? End.EMPTY : End.ofSnapshot(snapshot);
+        if (start.index < end.index) {
             visit(
                     backup,
-                    first,
+                    start,
                     frame -> {
                         out.accept(frame);
                         return frame.index() < end.index;

@@ -1,8 +1,12 @@
 package io.waystation.store.lmdb.index;
 
+import io.waystation.spi.store.StateTable;
+
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.Map;
 
 /** The rows of the store's key-value state that hold the first offset of each queue. */
 public final class FirstOffsets {
@@ -12,6 +16,24 @@ public final class FirstOffsets {
 
     public static byte[] key(long queue) {
         return ByteBuffer.allocate(PREFIX.length + Long.BYTES).put(PREFIX).putLong(queue).array();
+    }
+
+    /** Returns the first offsets that a state has for the queues of a topic, by queue. */
+    public static Map<Long, Long> ofTopic(StateTable state, int topicNumber) {
+        byte[] prefix =
+                ByteBuffer.allocate(PREFIX.length + Integer.BYTES)
+                        .put(PREFIX)
+                        .putInt(topicNumber)
+                        .array();
+        Map<Long, Long> offsets = new HashMap<>();
+        state.scan(
+                prefix,
+                prefix,
+                (key, value) -> {
+                    offsets.put(ByteBuffer.wrap(key).getLong(PREFIX.length), decode(value));
+                    return true;
+                });
+        return offsets;
     }
 
     public static byte[] encode(long offset) {

@@ -3,7 +3,6 @@ package io.waystation.store.lmdb.segment;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.log.BatchRecord;
-import io.waystation.spi.log.EntryKind;
 import io.waystation.spi.log.FrameKind;
 import io.waystation.spi.log.LogFrame;
 import io.waystation.store.lmdb.env.Directories;
@@ -11,6 +10,7 @@ import io.waystation.store.lmdb.env.StoreHealth;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -66,35 +66,32 @@ public final class ReadOnlySegment {
     }
 
     /**
-     * Reads and verifies every frame, or every excerpt of a sparse segment.
+     * Verifies and visits every record, or every excerpt of a sparse segment.
      *
-     * @return the number of messages that {@code isLive} accepts
      * @throws WaystationException if a frame is missing or corrupt
      */
-    public long countMessages(Predicate<BatchRecord.Entries> isLive) {
+    public void visitRecords(Consumer<BatchRecord> visitor) {
         if (meta.isSparse()) {
-            return countInExcerpts(isLive);
+            visitExcerpts(visitor);
+            return;
         }
-        long[] messages = {0};
         visit(
                 0,
                 frame -> {
                     if (frame.kind() == FrameKind.RECORD) {
-                        messages[0] += count(BatchRecord.of(frame.payload()), isLive);
+                        visitor.accept(BatchRecord.of(frame.payload()));
                     }
                     return true;
                 });
-        return messages[0];
     }
 
-    private long countInExcerpts(Predicate<BatchRecord.Entries> isLive) {
+    private void visitExcerpts(Consumer<BatchRecord> visitor) {
         Segment segment = open(directory);
         try {
-            return Stream.generate(new RecordScan(segment, 0)::next)
+            Stream.generate(new RecordScan(segment, 0)::next)
                     .takeWhile(excerpts -> !excerpts.isEmpty())
                     .flatMap(List::stream)
-                    .mapToLong(excerpt -> count(excerpt, isLive))
-                    .sum();
+                    .forEach(visitor);
         } finally {
             segment.close();
         }
@@ -130,16 +127,5 @@ public final class ReadOnlySegment {
     /** Returns the store time of the last record; not positive if there is none. */
     public long lastTimeMs() {
         return meta.lastTimeMs();
-    }
-
-    private static long count(BatchRecord record, Predicate<BatchRecord.Entries> isLive) {
-        long messages = 0;
-        BatchRecord.Entries entries = record.entries();
-        while (entries.next()) {
-            if (entries.kind() == EntryKind.MESSAGE && isLive.test(entries)) {
-                messages++;
-            }
-        }
-        return messages;
     }
 }

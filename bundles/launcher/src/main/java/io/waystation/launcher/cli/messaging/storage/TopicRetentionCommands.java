@@ -252,13 +252,8 @@ final class TopicRetentionCommands {
                     "unread",
                     "firstAtMs",
                     "lastAtMs");
-            if (!report.path("unknownIn").isEmpty()) {
-                err().println(
-                                "The removals in these broker groups are unknown, because they did"
-                                        + " not respond or are below feature level 5: "
-                                        + names(report.path("unknownIn")));
-                err().flush();
-            }
+            report.path("problems").forEach(problem -> err().println(problem.asText()));
+            err().flush();
         }
     }
 

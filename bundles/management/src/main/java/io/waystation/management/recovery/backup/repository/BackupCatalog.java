@@ -3,6 +3,7 @@ package io.waystation.management.recovery.backup.repository;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.core.outbound.Outbound;
+import io.waystation.management.recovery.backup.DirectoryTrees;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
@@ -11,6 +12,7 @@ import io.waystation.spi.store.BackupLog;
 import io.waystation.spi.store.BackupOrigin;
 import io.waystation.spi.store.BackupProgress;
 import io.waystation.spi.store.BackupSettings;
+import io.waystation.spi.store.BackupSource;
 import io.waystation.spi.store.BackupSummary;
 import io.waystation.spi.store.StoredBackup;
 import io.waystation.spi.text.Text;
@@ -24,6 +26,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 
 /** Reads the cluster backups and node backups in a target. Thread-safe; methods block. */
@@ -251,6 +254,31 @@ public final class BackupCatalog implements AutoCloseable {
                     report[0].run();
                 });
         return scratch;
+    }
+
+    /**
+     * Returns one group's backup for reading in parts.
+     *
+     * @param scratch an absent directory, which holds the latest part of a cluster backup
+     * @param admission receives the bytes of each part before its download, and may refuse it
+     * @param onActivity runs frequently, and may throw to cancel the reader
+     */
+    public BackupSource inParts(
+            String id, String group, Path scratch, LongConsumer admission, Runnable onActivity) {
+        if (AvailableBackup.isNodeBackup(id)) {
+            return _ -> {
+                onActivity.run();
+                return localDirectory(id, group);
+            };
+        }
+        BackupRepository retrying = repository.retrying(onActivity);
+        GroupFiles files = retrying.files(retrying.find(id), group);
+        return part -> {
+            DirectoryTrees.discard(scratch);
+            admission.accept(files.bytes(part));
+            files.download(part, scratch, (_, _) -> onActivity.run());
+            return scratch;
+        };
     }
 
     @Override

@@ -7,8 +7,6 @@ import io.waystation.management.core.outbound.Outbound;
 import io.waystation.spi.store.BackupProgress;
 import io.waystation.spi.text.Text;
 
-import java.io.IOException;
-import java.nio.channels.Channels;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -184,41 +182,17 @@ public final class BackupRepository implements AutoCloseable {
      */
     public void download(
             ClusterBackup backup, String group, Path directory, BackupProgress progress) {
+        files(backup, group).download("", directory, progress);
+    }
+
+    /** Returns the files of one group's backup. */
+    GroupFiles files(ClusterBackup backup, String group) {
         Series series = seriesOf(backup.id());
         GroupCopy copy =
                 backup.group(group)
                         .orElseThrow(() -> ManagementException.notFound("backup of group", group));
-        GroupIndex index = series.index(copy).orElseThrow(() -> series.damaged(copy.index()));
-        long[] done = {0};
-        for (GroupIndex.Entry entry : index.files()) {
-            Path file = directory.resolve(entry.path()).normalize();
-            if (!file.startsWith(directory.normalize())) {
-                throw series.damaged(copy.index());
-            }
-            try {
-                DirectoryStore.write(
-                        file,
-                        channel -> {
-                            for (Blob blob : entry.blobs()) {
-                                Channels.newOutputStream(channel)
-                                        .write(
-                                                series.read(blob)
-                                                        .orElseThrow(() -> series.damaged(blob)));
-                                // One large fsync would delay the journals on the same disk.
-                                channel.force(false);
-                                progress.copied(done[0] += blob.bytes(), copy.bytes());
-                            }
-                        });
-            } catch (IOException e) {
-                throw Reason.FAILED
-                        .because(
-                                "BACKUP_FILE_NOT_WRITTEN",
-                                "Cannot write {0} ({1}); check the disk's free space",
-                                file,
-                                e)
-                        .causedBy(e);
-            }
-        }
+        return new GroupFiles(
+                series, copy, series.index(copy).orElseThrow(() -> series.damaged(copy.index())));
     }
 
     /**
