@@ -149,6 +149,8 @@ stage_tree() {
   cp -r "$project/appliance-config/etc" "$tree/etc"
   "$sources/manual.sh" "$project" "$tree/docs"
   cp -r "$project/appliance-config/monitoring" "$tree/docs"
+  cp -r "$project/appliance-config/helm" "$tree/docs"
+  sed -i "s/^\(version\|appVersion\): .*/\1: $version/" "$tree/docs/helm/waystation/Chart.yaml"
   echo "$version" > "$tree/VERSION"
 }
 

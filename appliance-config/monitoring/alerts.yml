@@ -7,6 +7,17 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations: {summary: "{{ $labels.instance }} cannot be scraped."}
+      # With service discovery, a node that is gone has no "up" series at all.
+      - alert: WaystationNodeMissing
+        expr: max by (cluster) (max_over_time(waystation_cluster_nodes[1m])) > count by (cluster) (up{job="waystation"})
+        for: 3m
+        labels: {severity: critical}
+        annotations: {summary: "The cluster has more nodes than Prometheus has targets."}
+      - alert: WaystationClusterMissing
+        expr: absent(up{job="waystation"}) or (count by (cluster) (last_over_time(up{job="waystation"}[1d])) unless count by (cluster) (up{job="waystation"}))
+        for: 3m
+        labels: {severity: critical}
+        annotations: {summary: "Prometheus has no target left in the cluster."}
       - alert: WaystationNodeNotReady
         expr: waystation_ready == 0
         for: 5m

@@ -56,6 +56,8 @@ public final class ConsoleComponent {
 
         boolean metrics_openToLoopback();
 
+        String metrics_token();
+
         String console_tls_keystore();
 
         String console_tls_passwordFile();

@@ -14,6 +14,7 @@ import io.waystation.management.api.HttpApi;
 import io.waystation.management.core.input.InputBudget;
 import io.waystation.management.service.Management;
 import io.waystation.webapp.api.ApiServlet;
+import io.waystation.webapp.api.MetricsAccess;
 import io.waystation.webapp.api.MonitoringServlet;
 import io.waystation.webapp.input.AnonymousConnections;
 import io.waystation.webapp.input.ConsoleInputFilter;
@@ -115,6 +116,7 @@ public final class ConsoleServer {
             HttpApi api,
             @Nullable ServerKey key,
             ProxySupport proxies,
+            MetricsAccess metrics,
             @Nullable Console console)
             throws Exception {
         Thread thread = Thread.currentThread();
@@ -139,7 +141,7 @@ public final class ConsoleServer {
                     console != null
                             ? application(api.management(), ticker, key != null, console, anonymous)
                             : new ServletContextHandler("/");
-            addApi(context, api, anonymous, proxies.areMetricsOpen());
+            addApi(context, api, anonymous, metrics);
             server.setHandler(handler(context, key != null));
             server.setStopTimeout(STOP_TIMEOUT_MS);
             server.start();
@@ -266,7 +268,7 @@ public final class ConsoleServer {
             ServletContextHandler context,
             HttpApi api,
             AnonymousConnections anonymous,
-            boolean areMetricsOpen) {
+            MetricsAccess metrics) {
         addFilter(context, new SecurityHeaders());
         addFilter(context, new PrefixFilter());
         ApiServlet servlet = new ApiServlet(api, anonymous);
@@ -274,7 +276,7 @@ public final class ConsoleServer {
         ServletHolder monitoring =
                 new ServletHolder(
                         new MonitoringServlet(
-                                api.management().monitoring(), servlet::operator, areMetricsOpen));
+                                api.management().monitoring(), servlet::operator, metrics));
         MonitoringServlet.PATHS.forEach(path -> context.addServlet(monitoring, path));
     }
 

@@ -4,6 +4,7 @@ import io.waystation.management.api.HttpApi;
 import io.waystation.spi.alarm.NodeAlarmSource;
 import io.waystation.spi.tls.NodeTls;
 import io.waystation.webapp.ConsoleComponent.Settings;
+import io.waystation.webapp.api.MetricsAccess;
 import io.waystation.webapp.proxy.ProxySupport;
 import io.waystation.webapp.tls.SelfSignedCertificate;
 import io.waystation.webapp.tls.ServerKey;
@@ -176,7 +177,9 @@ final class HttpListener {
                         api.management()::trustedProxies, settings.metrics_openToLoopback());
         ConsoleServer.Console console =
                 hasConsole ? new ConsoleServer.Console(context, sessionCookie()) : null;
-        ConsoleServer started = ConsoleServer.start(port, api, key, proxies, console);
+        MetricsAccess metrics =
+                new MetricsAccess(settings.metrics_openToLoopback(), settings.metrics_token());
+        ConsoleServer started = ConsoleServer.start(port, api, key, proxies, metrics, console);
         if (!publishServer(started, context, proxies)) {
             started.stop();
         } else if (hasConsole) {

@@ -29,4 +29,9 @@ public final class ApiException extends RuntimeException {
     public boolean isUnauthorized() {
         return status == HttpURLConnection.HTTP_UNAUTHORIZED;
     }
+
+    /** Returns whether the node did not respond, or could not do the work for now. */
+    public boolean isUnavailable() {
+        return status == 0 || status >= HttpURLConnection.HTTP_INTERNAL_ERROR;
+    }
 }

@@ -16,7 +16,10 @@ import com.hazelcast.instance.impl.NodeExtension;
 import com.hazelcast.internal.cluster.Joiner;
 import com.hazelcast.internal.cluster.impl.TcpIpJoiner;
 import com.hazelcast.internal.networking.ChannelInitializer;
+import com.hazelcast.internal.server.Server;
 import com.hazelcast.internal.server.ServerContext;
+import com.hazelcast.internal.server.tcp.LocalAddressRegistry;
+import com.hazelcast.internal.server.tcp.ServerSocketRegistry;
 import com.hazelcast.nio.MemberSocketInterceptor;
 
 import org.jspecify.annotations.Nullable;
@@ -192,6 +195,13 @@ final class HazelcastMember {
                     return options.members().get();
                 }
             };
+        }
+
+        @Override
+        public Server createServer(
+                Node node, ServerSocketRegistry sockets, LocalAddressRegistry addresses) {
+            return super.createServer(
+                    node, sockets, new MemberNames(node, addresses, options.members()));
         }
 
         @Override

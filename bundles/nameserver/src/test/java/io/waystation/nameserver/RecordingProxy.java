@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /** A loopback proxy that records the traffic of a port in both directions, and can corrupt it. */
 final class RecordingProxy implements AutoCloseable {
     private final ServerSocket server;
-    private final int target;
+    private volatile int target;
     private final ByteArrayOutputStream recorded = new ByteArrayOutputStream();
     private final AtomicBoolean corruptsNext = new AtomicBoolean();
     private volatile boolean hasCorruptedConnectionEnded;
@@ -24,6 +24,11 @@ final class RecordingProxy implements AutoCloseable {
 
     String address() {
         return "127.0.0.1:" + server.getLocalPort();
+    }
+
+    /** Changes the target of new connections, as a changed DNS record does. */
+    void redirect(int port) {
+        target = port;
     }
 
     boolean hasSeen(String text) {

@@ -5,7 +5,6 @@ import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.api.Json;
 import io.waystation.management.monitoring.prometheus.Monitoring;
 import io.waystation.management.service.Operator;
-import io.waystation.webapp.proxy.Peer;
 
 import jakarta.servlet.http.HttpServlet;
 import jakarta.servlet.http.HttpServletRequest;
@@ -27,21 +26,20 @@ public final class MonitoringServlet extends HttpServlet {
 
     private final transient Monitoring monitoring;
     private final transient Function<HttpServletRequest, Operator> authentication;
-    private final boolean isOpenToLoopback;
+    private final transient MetricsAccess access;
 
     /**
      * Creates the servlet.
      *
      * @param authentication throws {@link ManagementException} unless the request has a valid token
-     * @param isOpenToLoopback whether direct requests from this machine need no token
      */
     public MonitoringServlet(
             Monitoring monitoring,
             Function<HttpServletRequest, Operator> authentication,
-            boolean isOpenToLoopback) {
+            MetricsAccess access) {
         this.monitoring = monitoring;
         this.authentication = authentication;
-        this.isOpenToLoopback = isOpenToLoopback;
+        this.access = access;
     }
 
     @Override
@@ -77,7 +75,7 @@ public final class MonitoringServlet extends HttpServlet {
         try {
             response.getWriter()
                     .write(
-                            isOpenToLoopback && Peer.of(request).kind() == Peer.Kind.LOCAL
+                            access.admits(request)
                                     ? monitoring.scrape()
                                     : authentication.apply(request).metrics());
         } catch (ManagementException e) {

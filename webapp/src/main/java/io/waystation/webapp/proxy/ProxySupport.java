@@ -48,11 +48,6 @@ public final class ProxySupport implements HttpConfiguration.Customizer {
         warnings = new ProxyWarnings(proxies, InstantSource.system());
     }
 
-    /** Returns whether a {@link Peer.Kind#LOCAL} peer reads metrics without a token. */
-    public boolean areMetricsOpen() {
-        return areMetricsOpen;
-    }
-
     /** Returns the source of the alarm {@code METRICS_EXPOSED}. */
     public NodeAlarmSource alarms() {
         return warnings;

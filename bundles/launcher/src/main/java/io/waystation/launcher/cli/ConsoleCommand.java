@@ -33,6 +33,8 @@ public abstract class ConsoleCommand implements Callable<Integer> {
     private static final Set<String> EPOCH_COLUMNS =
             Set.of(
                     "createdMs",
+                    "startedMs",
+                    "lastUsedMs",
                     "expiresMs",
                     "untilMs",
                     "dueAtMs",

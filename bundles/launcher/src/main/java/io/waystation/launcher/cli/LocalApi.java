@@ -28,7 +28,7 @@ public final class LocalApi {
     }
 
     /** Signs in to the local node as a user; otherwise like {@link #connect(Home, Duration)}. */
-    static ApiClient connect(Home home, String user, String password, Duration timeout)
+    public static ApiClient connect(Home home, String user, String password, Duration timeout)
             throws IOException {
         return ApiClient.local(url(home), home.data(), user, password, timeout);
     }

@@ -31,7 +31,7 @@ public final class SettingVariables {
     private static final Pattern NO_SETTING =
             Pattern.compile(
                     "(?s)(HOME|JVM_OPTIONS|PASSWORD|TOKEN|CONSOLE_URL_FILE)=.*"
-                            + "|\\w*(SERVICE_(HOST|PORT)|PORT_\\d+_TCP|PORT=tcp://).*");
+                        + "|\\w*(SERVICE_(HOST|PORT)|PORT_\\d+_(TCP|UDP|SCTP)|PORT=(tcp|udp|sctp)://).*");
 
     private SettingVariables() {}
 

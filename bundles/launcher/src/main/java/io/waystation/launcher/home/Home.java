@@ -98,7 +98,8 @@ public record Home(Path root) {
     }
 
     /**
-     * Creates missing directories and default configuration files. Never modifies an existing file.
+     * Creates missing directories and default configuration files. Never modifies an existing file,
+     * or a read-only {@code etc}.
      */
     public void create(Installation installation) {
         try {
@@ -109,7 +110,7 @@ public record Home(Path root) {
             for (Path written : Stream.of(data(), log(), groups()).filter(Files::exists).toList()) {
                 written.getFileSystem().provider().checkAccess(written, AccessMode.WRITE);
             }
-            if (Files.isSameFile(root, installation.root())) {
+            if (Files.isSameFile(root, installation.root()) || !Files.isWritable(etc())) {
                 return;
             }
             try (Stream<Path> defaults = Files.list(installation.etc())) {

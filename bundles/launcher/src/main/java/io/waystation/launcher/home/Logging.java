@@ -34,7 +34,12 @@ public final class Logging {
     private Logging() {}
 
     public static void configure(Home home) {
-        Path file = home.etc().resolve("logback.xml");
+        Path own = home.etc().resolve("logback.xml");
+        // A read-only directory gets no copy of the default.
+        Path file =
+                Files.exists(own) || Files.isWritable(home.etc())
+                        ? own
+                        : Installation.find().etc().resolve("logback.xml");
         if (!Files.exists(file)) {
             throw new ConfigurationException(
                     List.of(file + " is missing; copy it from the installation's etc directory"));

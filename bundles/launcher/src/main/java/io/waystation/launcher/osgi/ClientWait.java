@@ -6,6 +6,7 @@ import io.waystation.launcherapi.StopCountdown;
 
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.InvalidSyntaxException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -13,6 +14,7 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -30,6 +32,7 @@ public final class ClientWait {
     public static final Duration WAIT_MAX = Duration.ofSeconds(35);
 
     private static final Logger LOG = LoggerFactory.getLogger(ClientWait.class);
+    private static final String STOPPING = "waystation.stopping";
     private static final int HAND_OVER_S_MAX = 4;
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -55,6 +58,7 @@ public final class ClientWait {
 
     /** Hands over and waits. Returns in time also if a broker hangs. */
     public void run() {
+        announceStop();
         for (GroupHandOver brokers : services(GroupHandOver.class)) {
             FutureTask<LongSupplier> handOver = new FutureTask<>(brokers::handOver);
             Thread.ofPlatform().daemon().name("hand-over").start(handOver);
@@ -67,6 +71,15 @@ public final class ClientWait {
             }
         }
         clearFiles();
+    }
+
+    /** Makes the node report that it is not ready, so that it gets no new clients. */
+    private void announceStop() {
+        BundleContext context = framework.getBundleContext();
+        if (context != null) {
+            context.registerService(
+                    ClientWait.class, this, FrameworkUtil.asDictionary(Map.of(STOPPING, true)));
+        }
     }
 
     private boolean isSkipped() {

@@ -62,14 +62,21 @@ record NodeLookup(Management.Settings settings, BundleContext context) {
         return Stream.of(settings.node_roles()).noneMatch(role -> services(role).isEmpty());
     }
 
+    boolean isStopping() {
+        return !matching("(waystation.stopping=true)").isEmpty();
+    }
+
     /**
      * Returns the readiness services of a node role. A role keeps such an OSGi service registered
      * for as long as it is ready.
      */
     private List<ServiceReference<?>> services(String role) {
+        return matching("(waystation.role=" + role + ")");
+    }
+
+    private List<ServiceReference<?>> matching(String filter) {
         try {
-            ServiceReference<?>[] found =
-                    context.getAllServiceReferences(null, "(waystation.role=" + role + ")");
+            ServiceReference<?>[] found = context.getAllServiceReferences(null, filter);
             return found == null ? List.of() : List.of(found);
         } catch (InvalidSyntaxException e) {
             throw new IllegalStateException(e);

@@ -27,10 +27,12 @@ import io.waystation.management.monitoring.prometheus.Monitoring;
 import io.waystation.management.monitoring.storage.StorageReader;
 import io.waystation.management.recovery.backup.LastBackups;
 import io.waystation.spi.env.BackgroundExecutor;
+import io.waystation.spi.tls.NodeTls;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashMap;
@@ -52,6 +54,7 @@ final class Sampler implements AutoCloseable {
     private final Cluster cluster;
     private final GroupReader reader;
     private final Supplier<List<String>> disconnectedNodes;
+    private final NodeTls tls;
     private final HistoryStore store;
     private final AlarmBoard board;
     private final KeyValueCache settings;
@@ -76,6 +79,7 @@ final class Sampler implements AutoCloseable {
             Cluster cluster,
             GroupReader reader,
             Supplier<List<String>> disconnectedNodes,
+            NodeTls tls,
             HistoryStore store,
             AlarmBoard board,
             KeyValueCache settings,
@@ -86,6 +90,7 @@ final class Sampler implements AutoCloseable {
         this.cluster = cluster;
         this.reader = reader;
         this.disconnectedNodes = disconnectedNodes;
+        this.tls = tls;
         this.store = store;
         this.traffic = store.traffic();
         this.board = board;
@@ -202,7 +207,15 @@ final class Sampler implements AutoCloseable {
         found.putAll(AlarmRules.findUnreachableWithoutReplicas(groups, disconnectedNodes.get()));
         found.putAll(LastBackups.find(settings.current(), groups, nowMs));
         found.putAll(jmsRules.find(settings.current(), traffic.jms().latest()));
-        found.putAll(Certificates.find(settings.current(), nowMs));
+        Map<String, List<X509Certificate>> certificates = tls.admin().certificates();
+        found.putAll(
+                Certificates.find(
+                        settings.current(),
+                        node ->
+                                certificates.getOrDefault(node, List.of()).stream()
+                                        .map(Certificates.Validity::of)
+                                        .toList(),
+                        nowMs));
         return found;
     }
 

@@ -21,6 +21,8 @@ import io.waystation.management.monitoring.probe.Availability;
 import io.waystation.management.monitoring.probe.NodeProbes;
 import io.waystation.management.monitoring.prometheus.Monitoring;
 import io.waystation.spi.alarm.ReplicaAlarm;
+import io.waystation.spi.tls.NodeTls;
+import io.waystation.spi.transport.NodeTransport;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,6 +54,10 @@ final class SamplingFeature implements ManagementFeature {
                                 node.get(NodeLookup.class)::areRolesRunning,
                                 node.get(PluginExtensions.class)::reports,
                                 node.get(InstantSource.class)));
+        NodeTransport transport = node.get(NodeTransport.class);
+        monitoring.watchNode(
+                node.get(NodeLookup.class)::isStopping,
+                () -> Math.max(1, transport.nodes().size()));
         monitoring.watchJms(history.traffic().jms()::latest);
         monitoring.watchProbes(node.get(NodeProbes.class));
         node.onStop(monitoring::close);
@@ -86,6 +92,7 @@ final class SamplingFeature implements ManagementFeature {
                         self.nodeIds().stream()
                                 .filter(id -> !id.equals(self.id()) && !restarts.isConnected(id))
                                 .toList(),
+                node.get(NodeTls.class),
                 node.get(HistoryStore.class),
                 node.get(AlarmBoard.class),
                 node.get(KeyValueCache.class),

@@ -4,6 +4,9 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -79,4 +82,9 @@ public interface TlsAdmin {
      * directory.
      */
     default void stageRestore(String exported, Path directory) {}
+
+    /** Returns the certificates of each connected node with their issuers, by node. */
+    default Map<String, List<X509Certificate>> certificates() {
+        return Map.of();
+    }
 }

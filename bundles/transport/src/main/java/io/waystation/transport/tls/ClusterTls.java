@@ -42,6 +42,20 @@ record ClusterTls(
     private static final int KEY_CERT_SIGN = 5;
 
     @Override
+    public Map<String, List<X509Certificate>> certificates() {
+        Map<String, List<X509Certificate>> byNode = new TreeMap<>();
+        liveReports()
+                .forEach(
+                        (node, report) ->
+                                byNode.put(
+                                        node.value(),
+                                        report.chains().values().stream()
+                                                .flatMap(List::stream)
+                                                .toList()));
+        return byNode;
+    }
+
+    @Override
     public TlsStatus status() {
         TlsSnapshot view = service.view();
         List<CertificateInfo> authorities = new ArrayList<>();

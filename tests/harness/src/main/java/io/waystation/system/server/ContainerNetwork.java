@@ -39,7 +39,7 @@ public final class ContainerNetwork implements AutoCloseable {
         for (String name : names) {
             addresses.put(name, SwitchedNetwork.address(++lastAddress));
         }
-        writeHosts();
+        updateRecords();
     }
 
     /**
@@ -51,7 +51,7 @@ public final class ContainerNetwork implements AutoCloseable {
 
     public void register(String name) throws IOException {
         registered.add(name);
-        writeHosts();
+        updateRecords();
     }
 
     /** Gives a container a new IP address, as its replacement gets one, and returns it. */
@@ -59,8 +59,20 @@ public final class ContainerNetwork implements AutoCloseable {
         String next = SwitchedNetwork.address(++lastAddress);
         run(name, "ip -4 address flush dev eth0; ip address add " + next + "/24 dev eth0");
         addresses.put(name, next);
-        writeHosts();
+        updateRecords();
         return next;
+    }
+
+    /** Gives each container the next one's address. DNS follows at {@link #updateRecords}. */
+    public void exchangeAddresses() throws Exception {
+        List<String> before = names.stream().map(addresses::get).toList();
+        for (int i = 0; i < names.size(); i++) {
+            String next = before.get((i + 1) % names.size());
+            run(
+                    names.get(i),
+                    "ip -4 address flush dev eth0; ip address add " + next + "/24 dev eth0");
+            addresses.put(names.get(i), next);
+        }
     }
 
     /** Publishes a container's port on 127.0.0.1, as {@code docker -p} does. */
@@ -99,7 +111,8 @@ public final class ContainerNetwork implements AutoCloseable {
         return names.indexOf(name) + 1;
     }
 
-    private void writeHosts() throws IOException {
+    /** Makes DNS show the current addresses. */
+    public void updateRecords() throws IOException {
         List<String> lines = new ArrayList<>();
         lines.add(
                 "127.0.0.1 localhost "

@@ -72,10 +72,12 @@ final class StopSequenceTest {
             Thread.startVirtualThread(stop);
             nodes.await("the countdown", () -> stop.isDone() || isWaitListed());
             String status = onMaster("status").out();
+            Outcome health = onMaster("health");
 
             assertEquals(0, stop.get().code());
             producer.assertNoSendFails();
             assertTrue(status.contains(WAIT), status);
+            assertTrue(health.err().contains("The node is stopping"), health::toString);
             assertTrue(stop.get().err().contains(WAIT), stop.get()::toString);
         }
     }

@@ -16,6 +16,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 
 /** The {@code waystation run} command. */
@@ -42,9 +44,11 @@ public final class RunCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         Installation installation = Installation.find();
         Home home = GlobalOptions.of(spec).home();
+        Map<String, String> overrides = new TreeMap<>();
         if (usesEnvironment) {
-            EnvironmentSetup.begin(installation, home);
+            overrides.putAll(EnvironmentSetup.begin(installation, home));
         }
-        return Node.run(installation, home, settings.overrides(), new ProcessHost(), System.out);
+        overrides.putAll(settings.overrides());
+        return Node.run(installation, home, overrides, new ProcessHost(), System.out);
     }
 }

@@ -6,9 +6,12 @@ import io.waystation.management.monitoring.alert.Alarm.Cause;
 import io.waystation.spi.tls.CertificateInfo;
 import io.waystation.spi.tls.TlsStatus;
 
+import java.security.cert.X509Certificate;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /**
  * Tracks the earliest certificate expiry of each node in the shared key-value store, and derives
@@ -17,8 +20,27 @@ import java.util.concurrent.TimeUnit;
 public final class Certificates {
 
     private static final String KEY = "certificate.";
-    private static final long DAYS_MAX = 30;
-    private static final long URGENT_DAYS_MAX = 7;
+    private static final long DAY_MS = TimeUnit.DAYS.toMillis(1);
+
+    /** A certificate manager usually renews with a third of the lifetime left, before any alarm. */
+    private static final List<Warning> WARNINGS =
+            List.of(
+                    new Warning("CERTIFICATE_ENDS", 30, 4),
+                    new Warning("CERTIFICATE_URGENT", 7, 10));
+
+    /**
+     * An alarm that begins some days before an expiry, or a part of the lifetime if that is less.
+     */
+    private record Warning(String alarm, long days, long lifetimeDivisor) {}
+
+    /** A certificate's expiry in epoch milliseconds, and its whole period of validity. */
+    public record Validity(long untilMs, long lifetimeMs) {
+        public static Validity of(X509Certificate certificate) {
+            long untilMs = certificate.getNotAfter().toInstant().toEpochMilli();
+            return new Validity(
+                    untilMs, untilMs - certificate.getNotBefore().toInstant().toEpochMilli());
+        }
+    }
 
     /**
      * The number of days after a certificate's expiry at which its alarm is cleared. The node is
@@ -70,23 +92,37 @@ public final class Certificates {
     /**
      * Returns alarms for the nodes whose certificate expires soon or has expired, with the
      * remaining days.
+     *
+     * @param reported returns a node's certificates; if none, only their recorded expiry is known
      */
-    public static Map<Cause, Long> find(KeyValues shared, long nowMs) {
+    public static Map<Cause, Long> find(
+            KeyValues shared, Function<String, List<Validity>> reported, long nowMs) {
         Map<Cause, Long> found = new HashMap<>();
         shared.withPrefix(KEY)
                 .forEach(
                         (key, text) -> {
                             String node = key.substring(KEY.length());
-                            long leftMs = Long.parseLong(text) - nowMs;
-                            long days = Math.floorDiv(leftMs, TimeUnit.DAYS.toMillis(1));
-                            if (days < DAYS_MAX && days >= -EXPIRED_DAYS_MAX) {
-                                long left = Math.max(0, days);
-                                found.put(new Cause("CERTIFICATE_ENDS", node), left);
-                                if (days < URGENT_DAYS_MAX) {
-                                    found.put(new Cause("CERTIFICATE_URGENT", node), left);
-                                }
+                            List<Validity> known = reported.apply(node);
+                            if (known.isEmpty()) {
+                                known = List.of(new Validity(Long.parseLong(text), Long.MAX_VALUE));
                             }
+                            known.forEach(each -> addAlarms(node, each, nowMs, found));
                         });
         return found;
+    }
+
+    private static void addAlarms(
+            String node, Validity certificate, long nowMs, Map<Cause, Long> found) {
+        long leftMs = certificate.untilMs - nowMs;
+        long days = Math.floorDiv(leftMs, DAY_MS);
+        for (Warning warning : WARNINGS) {
+            long aheadMs =
+                    Math.min(
+                            warning.days * DAY_MS,
+                            certificate.lifetimeMs / warning.lifetimeDivisor);
+            if (leftMs < aheadMs && days >= -EXPIRED_DAYS_MAX) {
+                found.merge(new Cause(warning.alarm, node), Math.max(0, days), Math::min);
+            }
+        }
     }
 }

@@ -8,6 +8,7 @@ import java.util.Locale;
  */
 public enum Metric {
     READY("1 if /health/ready succeeds."),
+    CLUSTER_NODES("Nodes in the topology, whether they run or not."),
     SAMPLE_TIMESTAMP_SECONDS("Time of the last sample of the cluster."),
     ALARMS("Active alarms.", "kind"),
     MESSAGES_IN_TOTAL("Messages acknowledged by this node.", "broker_group"),

@@ -24,6 +24,7 @@ import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -57,6 +58,8 @@ public final class Monitoring {
     private volatile Supplier<Map<String, Long>> backups = Map::of;
     private volatile Supplier<JmsSample> jms = () -> JmsSample.UNUSED;
     private volatile @Nullable NodeProbes probes;
+    private volatile BooleanSupplier isStopping = () -> false;
+    private volatile IntSupplier clusterNodes = () -> 1;
     private volatile StorageReport storage = StorageReport.EMPTY;
     private volatile List<ConsumerHealth> consumers = List.of();
     private volatile Sample latest = new Sample(0, List.of(), Map.of(), Map.of(), 0, List.of());
@@ -106,6 +109,12 @@ public final class Monitoring {
         probes = source;
     }
 
+    /** Sets the sources of whether this node is stopping, and of the cluster's number of nodes. */
+    public void watchNode(BooleanSupplier isStopping, IntSupplier clusterNodes) {
+        this.isStopping = isStopping;
+        this.clusterNodes = clusterNodes;
+    }
+
     public void update(Sample sample) {
         latest = sample;
     }
@@ -122,6 +131,9 @@ public final class Monitoring {
     /** Returns why the node is not ready, without naming nodes or groups; empty if it is ready. */
     public Optional<String> notReadyReason() {
         Sample sample = latest;
+        if (isStopping.getAsBoolean()) {
+            return Optional.of("The node is stopping");
+        }
         if (!areRolesRunning.getAsBoolean()) {
             return Optional.of("A role of this node is not running");
         }
@@ -165,6 +177,7 @@ public final class Monitoring {
                                 report.metrics()
                                         .forEach(metric -> values.set(report.plugin(), metric)));
         values.set(Metric.READY, notReadyReason().isEmpty() ? 1 : 0);
+        values.set(Metric.CLUSTER_NODES, clusterNodes.getAsInt());
         values.set(Metric.SAMPLE_TIMESTAMP_SECONDS, sample.timeMs() / 1e3);
         values.set(Metric.CONSUMER_GROUPS_UNMEASURED, sample.unmeasuredGroups());
         AlarmMetrics.add(values, sample.alarms());

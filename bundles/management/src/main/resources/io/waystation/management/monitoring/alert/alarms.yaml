@@ -1192,7 +1192,7 @@
 - name: CERTIFICATE_URGENT
   severity: error
   scope: node
-  condition: a node's certificate expires within 7 days, or has expired
+  condition: a node's certificate has less than 7 days and a tenth of its lifetime left, or has expired
   en:
     title: Certificate expires within a week
     message: A certificate of node {of} has {value} days left
@@ -1208,7 +1208,7 @@
 - name: CERTIFICATE_ENDS
   severity: warning
   scope: node
-  condition: a node's certificate expires within 30 days
+  condition: a node's certificate has less than 30 days and a quarter of its lifetime left
   en:
     title: Certificate expires within a month
     message: A certificate of node {of} has {value} days left

@@ -90,13 +90,35 @@ final class AlarmRulesTest {
         KeyValues shared = new KeyValues(1, Map.of("certificate.n1", "" + endMs), List.of());
         Cause ends = new Cause("CERTIFICATE_ENDS", "n1");
         Cause urgent = new Cause("CERTIFICATE_URGENT", "n1");
-        assertEquals(Map.of(), Certificates.find(shared, endMs - TimeUnit.DAYS.toMillis(31)));
+        assertEquals(
+                Map.of(),
+                Certificates.find(shared, _ -> List.of(), endMs - TimeUnit.DAYS.toMillis(31)));
         assertEquals(
                 Map.of(ends, 29L),
-                Certificates.find(shared, endMs - TimeUnit.DAYS.toMillis(30) + 1));
+                Certificates.find(shared, _ -> List.of(), endMs - TimeUnit.DAYS.toMillis(30) + 1));
         assertEquals(
                 Map.of(ends, 6L, urgent, 6L),
-                Certificates.find(shared, endMs - TimeUnit.DAYS.toMillis(7) + 1));
-        assertEquals(Map.of(ends, 0L, urgent, 0L), Certificates.find(shared, endMs + 1));
+                Certificates.find(shared, _ -> List.of(), endMs - TimeUnit.DAYS.toMillis(7) + 1));
+        assertEquals(
+                Map.of(ends, 0L, urgent, 0L), Certificates.find(shared, _ -> List.of(), endMs + 1));
+    }
+
+    @Test
+    void theAlarmsOfAShortLivedCertificateScaleWithItsLifetimeAndHideNoIssuer() {
+        long hourMs = TimeUnit.HOURS.toMillis(1);
+        long endMs = TimeUnit.DAYS.toMillis(1_000);
+        KeyValues shared = new KeyValues(1, Map.of("certificate.n1", "" + endMs), List.of());
+        Certificates.Validity leaf = new Certificates.Validity(endMs, 24 * hourMs);
+        Cause ends = new Cause("CERTIFICATE_ENDS", "n1");
+        assertEquals(Map.of(), Certificates.find(shared, _ -> List.of(leaf), endMs - 7 * hourMs));
+        assertEquals(
+                Map.of(ends, 0L),
+                Certificates.find(shared, _ -> List.of(leaf), endMs - 5 * hourMs));
+        assertEquals(2, Certificates.find(shared, _ -> List.of(leaf), endMs - 2 * hourMs).size());
+
+        Certificates.Validity issuer = new Certificates.Validity(endMs + 240 * hourMs, endMs);
+        assertEquals(
+                Map.of(ends, 10L),
+                Certificates.find(shared, _ -> List.of(leaf, issuer), endMs - 7 * hourMs));
     }
 }

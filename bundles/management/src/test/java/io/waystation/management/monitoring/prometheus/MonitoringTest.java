@@ -47,6 +47,8 @@ class MonitoringTest {
         assertEquals(Optional.empty(), monitoring.notReadyReason());
         areRolesRunning = false;
         assertNotReady("role");
+        monitoring.watchNode(() -> true, () -> 3);
+        assertNotReady("stopping");
     }
 
     @Test

@@ -5,6 +5,7 @@ import io.waystation.spi.settings.ValueType.FilePath;
 import io.waystation.spi.settings.ValueType.Flag;
 import io.waystation.spi.settings.ValueType.Host;
 import io.waystation.spi.settings.ValueType.Port;
+import io.waystation.spi.settings.ValueType.Secret;
 
 import java.util.List;
 
@@ -69,7 +70,13 @@ final class HttpSettings {
                             true,
                             "Whether direct requests from this machine may read /metrics without a"
                                     + " token. Set it to false behind a local proxy that adds no"
-                                    + " forwarding header."));
+                                    + " forwarding header."),
+                    Setting.node(
+                            "metrics.token",
+                            new Secret(),
+                            "",
+                            "Bearer token that may read /metrics and nothing else, for an"
+                                    + " installation that cannot create an API token first."));
 
     private HttpSettings() {}
 }

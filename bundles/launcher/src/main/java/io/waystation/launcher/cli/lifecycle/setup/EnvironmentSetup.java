@@ -12,8 +12,12 @@ import io.waystation.launcher.node.NodeState;
 import io.waystation.spi.file.DurableFiles;
 import io.waystation.spi.text.Text;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -21,24 +25,43 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Configures a node from environment variables before it starts, as in a container.
  *
  * <p>A variable is written to the settings file when it is new or has changed. So all commands see
- * its value, and a replaced container does not undo a change that was made in the console.
- * Stateless.
+ * its value, and a replaced container does not undo a change that was made in the console. If the
+ * file is read-only, the variables override it for this start instead. Stateless.
  */
 public final class EnvironmentSetup {
+    /** Begins the variables that apply only to the keys that the settings file leaves open. */
+    private static final String DEFAULT_PREFIX = SettingVariables.PREFIX + "DEFAULT_";
+
     private static final String STRATEGY = "broker.strategy";
     private static final String NODES = "cluster.nodes";
     private static final List<String> ANSWERS =
-            List.of(SetupAnswers.ADMIN_NAME, SetupAnswers.ADMIN_PASSWORD, SetupAnswers.JOIN_TOKEN);
+            Stream.concat(
+                            Stream.of(
+                                    SetupAnswers.ADMIN_NAME,
+                                    SetupAnswers.ADMIN_PASSWORD,
+                                    SetupAnswers.JOIN_TOKEN),
+                            InitialValues.KEYS.stream())
+                    .toList();
 
     /** A new cluster is ready only when its last node has started. */
     private static final Duration SETUP_TIMEOUT = Duration.ofDays(1);
+
+    /**
+     * What is left to do after the settings are written.
+     *
+     * @param answers the variables for {@code waystation setup}
+     * @param overrides the settings that a read-only file could not take
+     */
+    record Rest(Map<String, String> answers, Map<String, String> overrides) {}
 
     private EnvironmentSetup() {}
 
@@ -46,20 +69,22 @@ public final class EnvironmentSetup {
      * Writes the settings, and starts {@code waystation setup} for what needs a running node. That
      * is another process, because it restarts this one.
      *
+     * @return the settings with which the node must override its file
      * @throws ConfigurationException if a variable is unknown or invalid; no setting is changed
      *     then
      */
-    public static void begin(Installation installation, Home home) throws IOException {
+    public static Map<String, String> begin(Installation installation, Home home)
+            throws IOException {
         home.create(installation);
-        Map<String, String> answers;
+        Rest rest;
         try (NodeLock _ = NodeLock.tryAcquire(home).orElseThrow(() -> Node.alreadyRunning(home))) {
-            answers = apply(home, System.getenv());
+            rest = apply(home, System.getenv());
             // The state of a killed node would tell the set-up that this one is ready.
             NodeState.delete(home);
         }
-        if (answers.isEmpty()) {
+        if (rest.answers.isEmpty()) {
             Files.deleteIfExists(home.pendingSetup());
-            return;
+            return rest.overrides;
         }
         Files.write(home.pendingSetup(), new byte[0]);
         ProcessBuilder setup =
@@ -69,14 +94,16 @@ public final class EnvironmentSetup {
                         "--home=" + home.root(),
                         "--timeout=" + SETUP_TIMEOUT.toSeconds());
         setup.environment().keySet().removeIf(name -> name.startsWith(SettingVariables.PREFIX));
-        setup.environment().putAll(answers);
+        setup.environment().putAll(rest.answers);
         setup.inheritIO().start();
+        return rest.overrides;
     }
 
-    /** Writes the settings, and returns the variables for {@code waystation setup}. */
-    static Map<String, String> apply(Home home, Map<String, String> environment)
-            throws IOException {
-        Map<String, String> settings = SettingVariables.read(environment, ANSWERS);
+    /** Writes the settings. */
+    static Rest apply(Home home, Map<String, String> environment) throws IOException {
+        Map<String, String> variables = new TreeMap<>(environment);
+        Map<String, String> defaults = SettingVariables.read(takeDefaults(variables), List.of());
+        Map<String, String> settings = SettingVariables.read(variables, ANSWERS);
         List<String> keys = new ArrayList<>(ANSWERS);
         Map<String, String> written = SettingsFile.values(home.settings());
         if (!settings.containsKey(NODES) && !written.containsKey(NODES)) {
@@ -92,15 +119,57 @@ public final class EnvironmentSetup {
             SetupAnswers unused =
                     SetupAnswers.of(new SettingsFile.Content(List.of(), List.of()), answers);
         }
-        write(home, settings, written);
-        return answers;
+        // A lost settings file gets all variables again.
+        Map<String, String> previous =
+                written.isEmpty() ? Map.of() : SettingsFile.values(record(home));
+        defaults.forEach(
+                (key, value) -> {
+                    if (Objects.equals(written.get(key), previous.get(key))
+                            || !written.containsKey(key)) {
+                        settings.putIfAbsent(key, value);
+                    }
+                });
+        try {
+            write(home, settings, previous, written);
+            return new Rest(answers, Map.of());
+        } catch (FileSystemException e) {
+            return new Rest(answers, overrides(settings, e));
+        } catch (UncheckedIOException e) {
+            return new Rest(answers, overrides(settings, e.getCause()));
+        }
     }
 
-    private static void write(Home home, Map<String, String> settings, Map<String, String> written)
+    /** Removes the variables with defaults, and returns them under the names of the settings. */
+    private static Map<String, String> takeDefaults(Map<String, String> variables) {
+        Map<String, String> defaults = new TreeMap<>();
+        for (String name : List.copyOf(variables.keySet())) {
+            if (name.startsWith(DEFAULT_PREFIX)) {
+                defaults.put(
+                        SettingVariables.PREFIX + name.substring(DEFAULT_PREFIX.length()),
+                        variables.remove(name));
+            }
+        }
+        return defaults;
+    }
+
+    private static Map<String, String> overrides(
+            Map<String, String> settings, @Nullable IOException cause) {
+        System.out.printf(
+                "NOTE The settings file cannot be changed (%s), so %s apply to this start only%n",
+                cause == null ? "" : cause.getMessage(), settings.keySet());
+        return settings;
+    }
+
+    private static Path record(Home home) {
+        return home.etc().resolve("waystation.environment");
+    }
+
+    private static void write(
+            Home home,
+            Map<String, String> settings,
+            Map<String, String> previous,
+            Map<String, String> written)
             throws IOException {
-        Path record = home.etc().resolve("waystation.environment");
-        // A lost settings file gets all variables again.
-        Map<String, String> previous = written.isEmpty() ? Map.of() : SettingsFile.values(record);
         Map<String, String> changes = changes(previous, settings, written);
         if (!changes.isEmpty()) {
             try {
@@ -113,7 +182,7 @@ public final class EnvironmentSetup {
             StringBuilder lines = new StringBuilder();
             settings.forEach((key, value) -> lines.append(key + " = " + value + "\n"));
             DurableFiles.replace(
-                    record,
+                    record(home),
                     lines.toString().getBytes(StandardCharsets.UTF_8),
                     PosixFilePermissions.asFileAttribute(
                             PosixFilePermissions.fromString("rw-------")));

@@ -8,6 +8,7 @@ import io.waystation.spi.settings.SettingText;
 import io.waystation.spi.settings.catalog.SettingsCatalog;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,7 +44,8 @@ record SetupAnswers(Map<String, String> values) {
                     INVITATION);
 
     private static final List<String> KEYS =
-            Stream.concat(FIELDS.keySet().stream(), Stream.of(ADMIN_NAME, ADMIN_PASSWORD))
+            Stream.of(FIELDS.keySet(), InitialValues.KEYS, List.of(ADMIN_NAME, ADMIN_PASSWORD))
+                    .flatMap(Collection::stream)
                     .sorted()
                     .toList();
 
@@ -94,7 +96,7 @@ record SetupAnswers(Map<String, String> values) {
     private static String parse(SettingsFile.Entry entry, List<String> problems) {
         String subject = entry.source() + ": " + entry.key();
         String text =
-                entry.key().equals(ADMIN_PASSWORD)
+                Set.of(ADMIN_PASSWORD, InitialValues.SECRET_KEY).contains(entry.key())
                         ? entry.value()
                         : SettingText.bare(entry.value());
         Setting setting = SettingsCatalog.find(entry.key()).orElse(null);
@@ -116,8 +118,13 @@ record SetupAnswers(Map<String, String> values) {
                     "Nothing to set up: give --file or environment variables; see 'waystation help"
                             + " setup'");
         }
-        if (keys.contains(ADMIN_NAME) && !keys.contains(ADMIN_PASSWORD)) {
-            problems.add("admin.name requires admin.password");
+        if (!keys.contains(ADMIN_PASSWORD)) {
+            Stream.concat(Stream.of(ADMIN_NAME), InitialValues.KEYS.stream())
+                    .filter(keys::contains)
+                    .forEach(key -> problems.add(key + " requires admin.password"));
+        }
+        if (keys.contains(InitialValues.ACCESS_KEY) != keys.contains(InitialValues.SECRET_KEY)) {
+            problems.add("client.accessKey and client.secretKey require each other");
         }
         if (keys.contains(JOIN_TOKEN)
                 && (keys.contains(ADMIN_PASSWORD) || keys.contains("broker.strategy"))) {

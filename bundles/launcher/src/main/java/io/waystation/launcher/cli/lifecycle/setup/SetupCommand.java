@@ -25,6 +25,8 @@ import java.util.concurrent.Callable;
             "Sets up the running node without a browser, and restarts it if its settings change.",
             "Keys: admin.name, admin.password, node.id, node.zone, advertised.address, and"
                     + " broker.strategy to found a cluster or join.token to join one.",
+            "With the first account, it can also apply client.accessKey, client.secretKey,"
+                    + " cluster.failureDetectionMs, published.address and trusted.proxies.",
             "Each key is also read from the environment: node.id from WAYSTATION_NODE_ID."
         })
 public final class SetupCommand implements Callable<Integer> {

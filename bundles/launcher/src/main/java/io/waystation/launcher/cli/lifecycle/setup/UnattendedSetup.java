@@ -36,6 +36,8 @@ import java.util.concurrent.locks.LockSupport;
 final class UnattendedSetup {
     private static final String PATH = "/node-setup";
 
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(2);
+
     private final Home home;
     private final Duration timeout;
 
@@ -68,12 +70,17 @@ final class UnattendedSetup {
 
     void run(SetupAnswers answers) throws IOException {
         Logging.mute();
+        setUpNode(answers);
+        applyInitialValues(answers);
+    }
+
+    private void setUpNode(SetupAnswers answers) throws IOException {
         String node = awaitReady(null).node();
         FileTime readySince = Files.getLastModifiedTime(NodeState.file(home));
         Map<String, String> request = answers.nodeRequest();
         try (ApiClient client = LocalApi.connect(home, timeout)) {
             JsonNode changes = preview(client, request);
-            createAdministrator(client, answers.values());
+            persist(() -> createAdministrator(client, answers.values()));
             if (changes == null || changes.isEmpty()) {
                 System.out.println("The settings of node " + node + " are unchanged.");
                 return;
@@ -94,6 +101,64 @@ final class UnattendedSetup {
             }
         }
         System.out.println("Node " + node + " is set up.");
+    }
+
+    /**
+     * Repeats a step while the cluster cannot store its change, because a new cluster needs most of
+     * its nodes for that.
+     */
+    private void persist(Step step) throws IOException {
+        long startNs = System.nanoTime();
+        for (boolean isFirst = true; ; isFirst = false) {
+            try {
+                step.run();
+                return;
+            } catch (ApiException e) {
+                if (!e.isUnavailable()
+                        || !NodeLock.isHeld(home)
+                        || System.nanoTime() - startNs > timeout.toNanos()) {
+                    throw e;
+                }
+                if (isFirst) {
+                    System.out.println("Waiting for the other nodes of the cluster.");
+                }
+                LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
+            }
+        }
+    }
+
+    private interface Step {
+        void run() throws IOException;
+    }
+
+    /** Returns the file that exists while this node may have to apply the initial values. */
+    private Path initialValuesDue() {
+        return home.root().resolve("setup-initial");
+    }
+
+    private void applyInitialValues(SetupAnswers answers) throws IOException {
+        InitialValues values = new InitialValues(answers.values());
+        if (values.given().isEmpty()) {
+            return;
+        }
+        if (Files.exists(initialValuesDue())) {
+            String name = answers.values().getOrDefault(SetupAnswers.ADMIN_NAME, "admin");
+            String password = answers.values().getOrDefault(SetupAnswers.ADMIN_PASSWORD, "");
+            persist(
+                    () -> {
+                        try (ApiClient administrator =
+                                LocalApi.connect(home, name, password, timeout)) {
+                            values.apply(administrator);
+                        }
+                    });
+            Files.delete(initialValuesDue());
+            System.out.println("Applied " + String.join(", ", values.given()) + ".");
+        } else {
+            System.out.println(
+                    "The cluster was set up before; "
+                            + String.join(", ", values.given())
+                            + " were not used.");
+        }
     }
 
     /**
@@ -130,6 +195,11 @@ final class UnattendedSetup {
         }
         Path code = home.data().resolve(SetupCodeCommand.FILE_NAME);
         String name = answers.getOrDefault(SetupAnswers.ADMIN_NAME, "admin");
+        // An earlier request whose outcome is unknown may have created the account.
+        boolean wasRequested = Files.exists(initialValuesDue());
+        if (!new InitialValues(answers).given().isEmpty()) {
+            Files.write(initialValuesDue(), new byte[0]);
+        }
         try {
             JsonNode unused =
                     client.post(
@@ -143,6 +213,9 @@ final class UnattendedSetup {
                                     password));
             System.out.println("Created the administrator " + name + ".");
         } catch (NoSuchFileException | ApiException e) {
+            if (!wasRequested && !(e instanceof ApiException failure && failure.isUnavailable())) {
+                Files.deleteIfExists(initialValuesDue());
+            }
             // A conflict means that another node of the cluster has created the first account.
             if (e instanceof ApiException refusal && !refusal.isConflict()) {
                 throw refusal;

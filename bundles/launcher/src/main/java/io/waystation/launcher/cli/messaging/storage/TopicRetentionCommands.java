@@ -70,7 +70,7 @@ final class TopicRetentionCommands {
                             consent.isDryRun
                                     ? "Nothing was changed. The table shows what would be deleted"
                                             + " at once."
-                                    : outcome + " The table shows what that deletes at once.");
+                                    : outcome + " The table shows what was deleted at once.");
             command.err().flush();
         }
     }

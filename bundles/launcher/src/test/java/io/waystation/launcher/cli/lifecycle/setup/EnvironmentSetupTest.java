@@ -3,6 +3,7 @@ package io.waystation.launcher.cli.lifecycle.setup;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.waystation.launcher.config.SettingsEditor;
 import io.waystation.launcher.config.SettingsFile;
@@ -22,6 +23,10 @@ import java.util.stream.Stream;
 
 /** Tests how environment variables change the settings file. */
 final class EnvironmentSetupTest {
+    private static final String[] IMAGE = {
+        "DEFAULT_BIND_ADDRESS=0.0.0.0", "DEFAULT_ADVERTISED_ADDRESS=localhost"
+    };
+
     private final Home home;
 
     EnvironmentSetupTest(@TempDir Path directory) {
@@ -62,8 +67,44 @@ final class EnvironmentSetupTest {
                         "BACKUP_PASSPHRASE_FILE=/run/p",
                         "HOME=/h",
                         "SERVICE_HOST=192.0.2.1",
+                        "SYSLOG_PORT=udp://192.0.2.1:514",
+                        "SYSLOG_PORT_514_UDP_PROTO=udp",
                         "CONSOLE_PORT=tcp://192.0.2.1:8180"));
         assertEquals("{backup.passphraseFile=/run/p}", written());
+    }
+
+    @Test
+    void theFileWinsOverADefault() throws IOException {
+        Files.createDirectories(home.etc());
+        Files.writeString(home.settings(), "advertised.address = mine\n");
+        start(IMAGE);
+        assertEquals("{advertised.address=mine, bind.address=0.0.0.0}", written());
+    }
+
+    @Test
+    void aDefaultReplacesARemovedVariableAndThatOfAnEarlierImage() throws IOException {
+        start("BIND_ADDRESS=0.0.0.0", "ADVERTISED_ADDRESS=n1");
+        start(IMAGE);
+        assertEquals("{advertised.address=localhost, bind.address=0.0.0.0}", written());
+    }
+
+    @Test
+    void variablesOverrideAFileThatIsMountedReadOnly() throws Exception {
+        Files.createDirectories(home.etc());
+        String file = Files.writeString(home.settings(), "advertised.address = mine\n").toString();
+        assumeTrue(run("mount", "--bind", "-o", "ro", file, file), "needs the right to mount");
+        try {
+            assertEquals(
+                    Map.of("bind.address", "0.0.0.0", "node.zone", "east"),
+                    apply(IMAGE[0], IMAGE[1], "NODE_ZONE=east").overrides());
+            assertEquals("{advertised.address=mine}", written());
+        } finally {
+            assertTrue(run("umount", file));
+        }
+    }
+
+    private static boolean run(String... command) throws IOException, InterruptedException {
+        return new ProcessBuilder(command).start().waitFor() == 0;
     }
 
     @Test
@@ -88,6 +129,10 @@ final class EnvironmentSetupTest {
     }
 
     private Map<String, String> start(String... variables) throws IOException {
+        return apply(variables).answers();
+    }
+
+    private EnvironmentSetup.Rest apply(String... variables) throws IOException {
         return EnvironmentSetup.apply(
                 home,
                 Stream.of(variables)
