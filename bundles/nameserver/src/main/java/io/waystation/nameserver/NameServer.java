@@ -200,7 +200,10 @@ final class NameServer implements AutoCloseable {
             PortSecurity security) {
         try {
             return RemotingServer.start(
-                    address, threads, security.guard(requests.router()), security.options());
+                    address,
+                    threads,
+                    security.guard(requests.router()),
+                    security.options().healthCheck(requests.healthCheck()));
         } catch (IOException e) {
             throw new WaystationException(
                     Category.ERROR,

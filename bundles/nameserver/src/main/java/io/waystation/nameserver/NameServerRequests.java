@@ -15,6 +15,7 @@ import io.waystation.wire.body.TopicRouteData;
 import io.waystation.wire.header.RouteRequestHeader;
 import io.waystation.wire.jms.JmsProtocol;
 import io.waystation.wire.message.Names;
+import io.waystation.wire.net.HealthCheck;
 import io.waystation.wire.net.RemotingChannel;
 import io.waystation.wire.net.RequestHandler;
 import io.waystation.wire.net.RequestRouter;
@@ -91,6 +92,15 @@ final class NameServerRequests {
                 .on(RequestCode.GET_KVLIST_BY_NAMESPACE, handler(this::listConfig))
                 .on(RequestCode.GET_NAMESRV_CONFIG, body(request -> settings.getBytes(UTF_8)))
                 .on(RequestCode.UPDATE_NAMESRV_CONFIG, handler(this::refuseSettings));
+    }
+
+    /** Returns a check that fails while this name server sends its clients to another one. */
+    HealthCheck healthCheck() {
+        return new HealthCheck(
+                HealthCheck.NAME_SERVER_PATH,
+                () ->
+                        CompletableFuture.completedFuture(
+                                !routes.isIsolated() && routes.overlay().isReady()));
     }
 
     private void route(RemotingChannel channel, RemotingCommand request) throws Exception {

@@ -1,5 +1,6 @@
 package io.waystation.broker.node;
 
+import io.waystation.broker.floating.MasterCheck;
 import io.waystation.broker.group.GroupEngine;
 import io.waystation.broker.group.config.GroupSetup;
 import io.waystation.broker.group.lifecycle.GroupStatus;
@@ -30,6 +31,7 @@ import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.ResponseCode;
 import io.waystation.wire.message.HostAddress;
 import io.waystation.wire.net.AcceptedConnection;
+import io.waystation.wire.net.HealthCheck;
 import io.waystation.wire.net.RemotingChannel;
 import io.waystation.wire.net.RequestHandler;
 
@@ -81,6 +83,7 @@ public final class Broker implements AutoCloseable {
     private final StaleRoutes staleRoutes;
     private final DamageAlarm damageAlarm;
     private volatile @Nullable RequestHandler requests;
+    private volatile @Nullable MasterCheck masterCheck;
     private volatile boolean isStopping;
 
     /**
@@ -97,7 +100,14 @@ public final class Broker implements AutoCloseable {
         NodeEnvironment environment = node.environment();
         clock = environment.clock();
         access = node.access();
-        port = BrokerPort.open(options, node.threads().io(), this::handle, node.portOptions());
+        HealthCheck check =
+                new HealthCheck(HealthCheck.masterPath(options.group().value()), this::isServing);
+        port =
+                BrokerPort.open(
+                        options,
+                        node.threads().io(),
+                        this::handle,
+                        node.portOptions().healthCheck(check));
         GroupStore opened = null;
         List<SerialExecutor> started = List.of();
         try {
@@ -178,6 +188,7 @@ public final class Broker implements AutoCloseable {
             if (node.dataSettings() != null) {
                 engine.settings().follow(node.dataSettings(), this::rulesChanged);
             }
+            masterCheck = new MasterCheck(engine.replica(), clock, executor);
             port.vip().open();
             topicReaders = node.topicReaders();
             topicReaders.add(options.group(), engine.readers());
@@ -407,6 +418,13 @@ public final class Broker implements AutoCloseable {
         } else {
             ready.handle(channel, request);
         }
+    }
+
+    private CompletableFuture<Boolean> isServing() {
+        MasterCheck ready = masterCheck;
+        return ready == null || isStopping
+                ? CompletableFuture.completedFuture(false)
+                : ready.isServing();
     }
 
     private void rulesChanged() {

@@ -31,6 +31,7 @@ public final class RemotingOptions {
     private TlsMode tlsMode = TlsMode.PERMISSIVE;
     private @Nullable SslContext sslContext;
     private @Nullable RelayKey relayKey;
+    private @Nullable HealthCheck healthCheck;
     private Predicate<InetAddress> trustedProxies = address -> false;
     private PeerCheck.@Nullable Factory peerChecks;
     private UnaryOperator<Runnable> peerChanges = listener -> () -> {};
@@ -143,6 +144,16 @@ public final class RemotingOptions {
     public RemotingOptions trustedProxies(Predicate<InetAddress> isTrusted) {
         trustedProxies = isTrusted;
         return this;
+    }
+
+    /** Makes a server answer a load balancer's HTTP check; default: none. */
+    public RemotingOptions healthCheck(HealthCheck check) {
+        healthCheck = check;
+        return this;
+    }
+
+    @Nullable HealthCheck healthCheck() {
+        return healthCheck;
     }
 
     Predicate<InetAddress> trustedProxies() {

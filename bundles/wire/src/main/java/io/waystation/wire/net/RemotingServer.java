@@ -120,12 +120,12 @@ public final class RemotingServer implements AutoCloseable {
         Connection connection = new Connection(channel, handler, options, logLimiter, budget);
         connections.add(connection);
         channel.closeFuture().addListener(done -> connections.remove(connection));
-        channel.pipeline()
-                .addLast(
-                        new ResetOnCrash(),
-                        new ProxyHeader(options.trustedProxies()),
-                        new TlsDetector(connection, options),
-                        connection);
+        channel.pipeline().addLast(new ResetOnCrash(), new ProxyHeader(options.trustedProxies()));
+        HealthCheck check = options.healthCheck();
+        if (check != null) {
+            channel.pipeline().addLast(new HealthCheckDetector(check));
+        }
+        channel.pipeline().addLast(new TlsDetector(connection, options), connection);
     }
 
     /** Returns the bound address, with the actual port. */
