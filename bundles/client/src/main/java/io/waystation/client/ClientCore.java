@@ -47,6 +47,7 @@ final class ClientCore implements AutoCloseable {
     private final ThreadPoolExecutor callbacks;
     private final NameServers nameServers;
     private final Connections brokers;
+    private final PublishedAddresses published;
     private final Routes routes;
     private final Membership membership;
     private final Tracer tracer;
@@ -74,9 +75,11 @@ final class ClientCore implements AutoCloseable {
                         new RemotingOptions()
                                 .credentials(options.credentials())
                                 .tls(options.tls()));
-        Connections names = new Connections(client, options, this::nameServerConnected);
-        nameServers = new NameServers(options, names);
-        brokers = new Connections(client, options, this::brokerConnected);
+        Connections names =
+                new Connections(client, options, this::nameServerConnected, address -> {});
+        brokers = new Connections(client, options, this::brokerConnected, this::brokerUnreachable);
+        published = new PublishedAddresses(!options.isOwnBrokersOnly(), brokers::disconnect);
+        nameServers = new NameServers(options, names, published);
         routes = new Routes(nameServers, brokers::disconnect);
         schedulePeriodic(options.routeRefreshMs(), routes::refreshAll);
         schedulePeriodic(options.heartbeatMs(), membership::heartbeat);
@@ -101,6 +104,12 @@ final class ClientCore implements AutoCloseable {
         String topic = request.requiredText("topic");
         if (routes.cached(topic) != null) {
             routes.changed(topic).thenAccept(route -> membership.triggerRebalance());
+        }
+    }
+
+    private void brokerUnreachable(String address) {
+        if (published.avoid(address)) {
+            routes.readdress(published);
         }
     }
 

@@ -148,8 +148,9 @@ public final class ClientOptions {
     }
 
     /**
-     * Sets whether routes omit the RocketMQ brokers that a migration adds; default false. It is
-     * meant for administration tools.
+     * Sets whether routes omit the RocketMQ brokers that a migration adds, and give each master's
+     * own address instead of its load balancer's; default false. It is meant for administration
+     * tools.
      */
     public ClientOptions ownBrokersOnly(boolean on) {
         ownBrokersOnly = on;

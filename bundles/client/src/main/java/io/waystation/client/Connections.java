@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 import javax.net.ssl.SSLException;
@@ -32,6 +33,7 @@ final class Connections {
     private final int connectTimeoutMs;
     private final @Nullable String zone;
     private final BiConsumer<String, RemotingChannel> onOpen;
+    private final Consumer<String> onUnreachable;
     private final Map<String, Slot> slots = new ConcurrentHashMap<>();
 
     /**
@@ -39,11 +41,14 @@ final class Connections {
      *
      * @param onOpen called for each new connection on its I/O thread, before anything is sent on
      *     the connection
+     * @param onUnreachable called when a connection cannot be opened, before its calls fail
      */
     Connections(
             RemotingClient client,
             ClientOptions options,
-            BiConsumer<String, RemotingChannel> onOpen) {
+            BiConsumer<String, RemotingChannel> onOpen,
+            Consumer<String> onUnreachable) {
+        this.onUnreachable = onUnreachable;
         this.client = client;
         connectTimeoutMs = options.connectTimeoutMs();
         zone = options.zone();
@@ -200,6 +205,7 @@ final class Connections {
                             (channel, failure) -> {
                                 if (failure != null) {
                                     failed();
+                                    onUnreachable.accept(address);
                                     opened.completeExceptionally(connectFailure(failure));
                                 } else if (opened.isDone()) {
                                     channel.close();

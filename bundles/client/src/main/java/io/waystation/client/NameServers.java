@@ -26,6 +26,7 @@ import java.util.function.Supplier;
 final class NameServers {
 
     private final Connections connections;
+    private final PublishedAddresses published;
     private final int timeoutMs;
     private final boolean isOwnBrokersOnly;
 
@@ -38,7 +39,8 @@ final class NameServers {
      */
     private final Set<String> unreachable = ConcurrentHashMap.newKeySet();
 
-    NameServers(ClientOptions options, Connections connections) {
+    NameServers(ClientOptions options, Connections connections, PublishedAddresses published) {
+        this.published = published;
         this.connections = connections;
         isOwnBrokersOnly = options.isOwnBrokersOnly();
         List<String> order = new ArrayList<>(options.nameServers());
@@ -67,8 +69,18 @@ final class NameServers {
                                 .addIfPresent(
                                         RouteRequestHeader.OWN_BROKERS,
                                         isOwnBrokersOnly ? "true" : null)
+                                .add(RouteRequestHeader.NODE_ADDRESSES, true)
                                 .add(RouteRequestHeader.WATCH, true),
-                response -> TopicRouteData.decode(response.bodyBytes()));
+                response -> adopt(TopicRouteData.decode(response.bodyBytes())));
+    }
+
+    private TopicRouteData adopt(TopicRouteData route) {
+        return new TopicRouteData(
+                published.adopt(route.brokers()), route.queues(), route.orderTopicConf());
+    }
+
+    private ClusterInfo adopt(ClusterInfo cluster) {
+        return new ClusterInfo(published.adopt(cluster.brokers().values()));
     }
 
     /** Fetches the broker groups and their addresses. */
@@ -76,8 +88,9 @@ final class NameServers {
         return invoke(
                 () ->
                         RemotingCommand.request(
-                                RequestCode.GET_BROKER_CLUSTER_INFO, Serialization.BINARY),
-                response -> ClusterInfo.decode(response.bodyBytes()));
+                                        RequestCode.GET_BROKER_CLUSTER_INFO, Serialization.BINARY)
+                                .add(RouteRequestHeader.NODE_ADDRESSES, true),
+                response -> adopt(ClusterInfo.decode(response.bodyBytes())));
     }
 
     /**

@@ -196,6 +196,11 @@ final class Routes {
         }
     }
 
+    /** Switches addresses without a name server, which may be behind the same load balancer. */
+    void readdress(PublishedAddresses published) {
+        cache.replaceAll((topic, route) -> route.readdressed(published));
+    }
+
     /** Removes the route of a deleted topic from the cache. */
     void forget(String topic) {
         cache.remove(topic);

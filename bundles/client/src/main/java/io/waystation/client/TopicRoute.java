@@ -28,6 +28,8 @@ final class TopicRoute {
                     .thenComparingInt(MessageQueue::queueId);
 
     private final String topic;
+    private final TopicRouteData data;
+    private final int queuesMax;
     private final Map<String, BrokerData> brokers = new LinkedHashMap<>();
     private final List<MessageQueue> permitted = new ArrayList<>();
     private final List<MessageQueue> writable = new ArrayList<>();
@@ -37,6 +39,8 @@ final class TopicRoute {
 
     private TopicRoute(String topic, TopicRouteData data, boolean provisional, int queuesMax) {
         this.topic = topic;
+        this.data = data;
+        this.queuesMax = queuesMax;
         this.provisional = provisional;
         for (BrokerData broker : data.brokers()) {
             brokers.put(broker.brokerName(), broker);
@@ -74,6 +78,14 @@ final class TopicRoute {
      */
     static TopicRoute provisional(String topic, TopicRouteData template, int queuesMax) {
         return new TopicRoute(topic, template, true, queuesMax);
+    }
+
+    /** Returns this route with the addresses that are preferred now. */
+    TopicRoute readdressed(PublishedAddresses published) {
+        TopicRouteData chosen =
+                new TopicRouteData(
+                        published.choose(data.brokers()), data.queues(), data.orderTopicConf());
+        return new TopicRoute(topic, chosen, provisional, queuesMax);
     }
 
     private void addQueues(String brokerName, int count, List<MessageQueue> to) {

@@ -5,6 +5,7 @@ import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.route.BrokerRoute;
 import io.waystation.spi.route.ClientZones;
+import io.waystation.spi.route.PublishedAddress;
 
 import java.util.Collections;
 import java.util.Comparator;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The routing state of one broker group. Immutable.
@@ -22,12 +24,14 @@ import java.util.TreeMap;
  *     a late registration from an old master is rejected
  * @param replicas the registered replicas by node
  * @param external their addresses for external clients, which may be empty
+ * @param published the load balancer through which each has reached the master
  */
 record GroupRoute(
         GroupName group,
         Term term,
         NavigableMap<NodeId, BrokerRoute> replicas,
-        Map<NodeId, String> external) {
+        Map<NodeId, String> external,
+        Map<NodeId, PublishedAddress> published) {
     static final long MASTER_ID = 0;
 
     GroupRoute {
@@ -35,7 +39,7 @@ record GroupRoute(
     }
 
     static GroupRoute unknown(GroupName group) {
-        return new GroupRoute(group, Term.NONE, nodes(Map.of()), Map.of());
+        return new GroupRoute(group, Term.NONE, nodes(Map.of()), Map.of(), Map.of());
     }
 
     GroupRoute with(BrokerRoute route, String externalAddress) {
@@ -43,7 +47,25 @@ record GroupRoute(
         next.put(route.node(), route);
         Map<NodeId, String> addresses = new HashMap<>(external);
         addresses.put(route.node(), externalAddress);
-        return new GroupRoute(group, route.term(), next, Map.copyOf(addresses));
+        return new GroupRoute(group, route.term(), next, Map.copyOf(addresses), published);
+    }
+
+    GroupRoute withPublished(NodeId node, PublishedAddress address) {
+        Map<NodeId, PublishedAddress> next = new HashMap<>(published);
+        next.put(node, address);
+        return new GroupRoute(group, term, replicas, external, Map.copyOf(next));
+    }
+
+    /**
+     * Returns the load balancer that any replica publishes, preferably the master. It thus outlasts
+     * an election, and works where a node cannot reach itself through the balancer.
+     */
+    PublishedAddress publishedAddress() {
+        return Stream.concat(master().stream(), replicas.values().stream())
+                .map(route -> published.getOrDefault(route.node(), PublishedAddress.NONE))
+                .filter(address -> !address.equals(PublishedAddress.NONE))
+                .findFirst()
+                .orElse(PublishedAddress.NONE);
     }
 
     /** Returns a replica's address for external clients, or an empty string. */
@@ -54,7 +76,7 @@ record GroupRoute(
     GroupRoute without(NodeId node, Term newest) {
         NavigableMap<NodeId, BrokerRoute> next = nodes(replicas);
         next.remove(node);
-        return new GroupRoute(group, newest, next, external);
+        return new GroupRoute(group, newest, next, external, published);
     }
 
     /**
@@ -82,7 +104,7 @@ record GroupRoute(
     }
 
     GroupRoute withTerm(Term newest) {
-        return new GroupRoute(group, newest, replicas, external);
+        return new GroupRoute(group, newest, replicas, external, published);
     }
 
     /**

@@ -1,5 +1,7 @@
 package io.waystation.nameserver;
 
+import io.waystation.spi.route.PublishedAddress;
+
 /** The port through which a client has reached the name server (decision 0107). */
 enum Listener {
     INTERNAL,
@@ -8,5 +10,10 @@ enum Listener {
     /** Returns a replica's address for this port's clients. */
     String choose(String internal, String external) {
         return this == EXTERNAL && !external.isEmpty() ? external : internal;
+    }
+
+    /** Returns the load balancer's address for this port's clients, or an empty string. */
+    String choose(PublishedAddress published) {
+        return this == EXTERNAL ? published.external() : published.internal();
     }
 }

@@ -6,6 +6,7 @@ import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.route.BrokerRoute;
+import io.waystation.spi.route.PublishedAddress;
 import io.waystation.spi.route.TopicRoute;
 
 import org.jspecify.annotations.Nullable;
@@ -54,8 +55,9 @@ final class LocalRoutes {
      * Records the route of a broker replica on this node, as {@link RouteRegistry#publish}
      * specifies.
      */
-    synchronized void publish(BrokerRoute route, String externalAddress) {
-        put(new Replica(route, externalAddress, true));
+    synchronized void publish(
+            BrokerRoute route, String externalAddress, PublishedAddress published) {
+        put(new Replica(route, externalAddress, published, true));
     }
 
     synchronized void withdraw(GroupName group, NodeId from, Term term) {
@@ -64,7 +66,7 @@ final class LocalRoutes {
                 && from.equals(node)
                 && current.content() instanceof Replica replica
                 && current.term().compareTo(term) <= 0) {
-            put(new Replica(atTerm(replica.route(), term), "", false));
+            put(new Replica(atTerm(replica.route(), term), "", PublishedAddress.NONE, false));
         }
     }
 

@@ -67,7 +67,9 @@ final class NameServerRequests {
     RequestHandler router() {
         return new RequestRouter()
                 .on(RequestCode.GET_ROUTEINFO_BY_TOPIC, this::route)
-                .on(RequestCode.GET_BROKER_CLUSTER_INFO, body(request -> routes.clusters()))
+                .on(
+                        RequestCode.GET_BROKER_CLUSTER_INFO,
+                        body(request -> routesFor(request).clusters()))
                 .on(
                         RequestCode.GET_ALL_TOPIC_LIST_FROM_NAMESERVER,
                         body(request -> routes.topics()))
@@ -153,8 +155,12 @@ final class NameServerRequests {
         // lookup for Waystation's own client, which would conclude that such a topic exists. That
         // client is the only one that sets the WATCH header field.
         return request.has(RouteRequestHeader.WATCH)
-                ? routes.route(topic, zone)
-                : routes.routeOfTopicOrBrokers(topic, zone);
+                ? routesFor(request).route(topic, zone)
+                : routesFor(request).routeOfTopicOrBrokers(topic, zone);
+    }
+
+    private RouteResponses routesFor(RemotingCommand request) {
+        return request.has(RouteRequestHeader.NODE_ADDRESSES) ? routes.withNodeAddresses() : routes;
     }
 
     private static UnaryOperator<byte[]> dialectOf(RemotingCommand request) {

@@ -12,6 +12,7 @@ import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.route.BrokerRoute;
+import io.waystation.spi.route.PublishedAddress;
 import io.waystation.spi.route.RouteOverlay;
 import io.waystation.spi.route.RouteRegistry;
 import io.waystation.spi.route.TopicRoute;
@@ -156,8 +157,18 @@ final class RouteExchange implements RouteRegistry, AutoCloseable {
 
     @Override
     public void publish(BrokerRoute route, String externalAddress) {
-        table.publish(route, externalAddress);
-        localRoutes.publish(route, externalAddress);
+        publish(route, externalAddress, PublishedAddress.NONE);
+    }
+
+    @Override
+    public PublishedAddress publishedAddress(GroupName group) {
+        return table.publishedAddress(group);
+    }
+
+    @Override
+    public void publish(BrokerRoute route, String externalAddress, PublishedAddress published) {
+        table.publish(route, externalAddress, published);
+        localRoutes.publish(route, externalAddress, published);
         execute(this::send);
     }
 
@@ -374,7 +385,7 @@ final class RouteExchange implements RouteRegistry, AutoCloseable {
         BrokerRoute route = replica.route();
         if (replica.isPresent()) {
             warnOfDuplicateMaster(route);
-            table.publish(route, replica.externalAddress());
+            table.publish(route, replica.externalAddress(), replica.published());
             failureDetector.onHeartbeat(route);
         } else {
             table.withdraw(route.group(), route.node(), route.term());

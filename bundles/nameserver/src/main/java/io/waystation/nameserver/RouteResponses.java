@@ -40,11 +40,23 @@ final class RouteResponses {
     private final RouteTable table;
     private final KvConfig config;
     private final Listener listener;
+    private final boolean listsNodes;
 
     RouteResponses(RouteTable table, KvConfig config, Listener listener) {
+        this(table, config, listener, false);
+    }
+
+    private RouteResponses(
+            RouteTable table, KvConfig config, Listener listener, boolean listsNodes) {
+        this.listsNodes = listsNodes;
         this.listener = listener;
         this.table = table;
         this.config = config;
+    }
+
+    /** Returns responses that list a master under its own address, beside its load balancer's. */
+    RouteResponses withNodeAddresses() {
+        return new RouteResponses(table, config, listener, true);
     }
 
     /**
@@ -285,11 +297,17 @@ final class RouteResponses {
 
     private BrokerData broker(GroupRoute group) {
         BrokerRoute representative = group.representative();
-        return new BrokerData(
-                representative.cluster(),
-                group.group().value(),
-                group.addresses(listener),
-                group.zone());
+        BrokerData nodes =
+                new BrokerData(
+                        representative.cluster(),
+                        group.group().value(),
+                        group.addresses(listener),
+                        group.zone());
+        String published = listener.choose(group.publishedAddress());
+        if (published.isEmpty()) {
+            return nodes;
+        }
+        return listsNodes ? nodes.withPublishedAddress(published) : nodes.withMasterAt(published);
     }
 
     private QueueData queues(GroupRoute group, TopicRoute topic, boolean isOffered) {

@@ -4,6 +4,7 @@ import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.route.BrokerRoute;
+import io.waystation.spi.route.PublishedAddress;
 import io.waystation.spi.route.RouteOverlay;
 import io.waystation.spi.route.RouteRegistry;
 import io.waystation.spi.route.TopicRoute;
@@ -67,10 +68,21 @@ final class RouteTable implements RouteRegistry {
     }
 
     @Override
-    public synchronized void publish(BrokerRoute route, String externalAddress) {
+    public void publish(BrokerRoute route, String externalAddress) {
+        publish(route, externalAddress, PublishedAddress.NONE);
+    }
+
+    @Override
+    public PublishedAddress publishedAddress(GroupName group) {
+        return group(group).publishedAddress();
+    }
+
+    @Override
+    public synchronized void publish(
+            BrokerRoute route, String externalAddress, PublishedAddress published) {
         GroupRoute known = group(route.group());
         if (!isStale(known, route.term())) {
-            put(known.with(route, externalAddress));
+            put(known.with(route, externalAddress).withPublished(route.node(), published));
         }
     }
 

@@ -7,6 +7,7 @@ import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.cluster.FormatVersion;
 import io.waystation.spi.route.BrokerRoute;
+import io.waystation.spi.route.PublishedAddress;
 import io.waystation.spi.route.TopicRoute;
 
 import org.jspecify.annotations.Nullable;
@@ -38,7 +39,10 @@ import java.util.List;
  *          string  zone
  *          int64   broker id
  *          string  address
- *          string  external address; omitted if empty, and ignored by earlier releases
+ *          string  external address; omitted if it and the rest are empty
+ *          string  internal and
+ *          string  external published address; omitted if both are empty. Earlier releases ignore
+ *                  the trailing fields that they do not know
  * Topics   string  broker group
  *          int16   bucket
  *          int32   number of Topic records that follow
@@ -76,7 +80,11 @@ record SharedEntry(Term term, long sequence, NodeId owner, Content content) {
      *
      * @param isPresent false if the replica has announced its shutdown
      */
-    record Replica(BrokerRoute route, String externalAddress, boolean isPresent)
+    record Replica(
+            BrokerRoute route,
+            String externalAddress,
+            PublishedAddress published,
+            boolean isPresent)
             implements Content {
         @Override
         public String key() {
@@ -155,8 +163,13 @@ record SharedEntry(Term term, long sequence, NodeId owner, Content content) {
         out.writeUTF(route.zone());
         out.writeLong(route.brokerId());
         out.writeUTF(route.address());
-        if (!replica.externalAddress().isEmpty()) {
+        boolean isBalanced = !replica.published().equals(PublishedAddress.NONE);
+        if (isBalanced || !replica.externalAddress().isEmpty()) {
             out.writeUTF(replica.externalAddress());
+        }
+        if (isBalanced) {
+            out.writeUTF(replica.published().internal());
+            out.writeUTF(replica.published().external());
         }
     }
 
@@ -172,6 +185,9 @@ record SharedEntry(Term term, long sequence, NodeId owner, Content content) {
                         in.readUTF(),
                         term),
                 in.available() > 0 ? in.readUTF() : "",
+                in.available() > 0
+                        ? new PublishedAddress(in.readUTF(), in.readUTF())
+                        : PublishedAddress.NONE,
                 isPresent);
     }
 

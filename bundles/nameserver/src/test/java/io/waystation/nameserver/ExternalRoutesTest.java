@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.waystation.spi.NodeId;
 import io.waystation.spi.route.BrokerRoute;
+import io.waystation.spi.route.PublishedAddress;
 import io.waystation.wire.body.TopicRouteData;
 
 import org.junit.jupiter.api.Test;
@@ -66,7 +67,10 @@ class ExternalRoutesTest {
 
     private static SharedEntry entry(String external) {
         return new SharedEntry(
-                term(1), 1, NODE_1, new SharedEntry.Replica(route(NODE_1, 0), external, true));
+                term(1),
+                1,
+                NODE_1,
+                new SharedEntry.Replica(route(NODE_1, 0), external, PublishedAddress.NONE, true));
     }
 
     private static BrokerRoute route(NodeId node, long id) {

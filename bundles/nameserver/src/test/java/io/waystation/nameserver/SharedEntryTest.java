@@ -14,6 +14,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.waystation.nameserver.SharedEntry.Replica;
 import io.waystation.nameserver.SharedEntry.Topics;
 import io.waystation.spi.WaystationException;
+import io.waystation.spi.route.PublishedAddress;
 
 import org.junit.jupiter.api.Test;
 
@@ -26,7 +27,11 @@ class SharedEntryTest {
             new SharedEntry(
                     term(7), 42, NODE_1, new Topics(A, 3, List.of(topic("T", 4), topic("主题", 1))));
     private final SharedEntry route =
-            new SharedEntry(term(7), 43, NODE_1, new Replica(replica(A, NODE_1, 0, 7), "", true));
+            new SharedEntry(
+                    term(7),
+                    43,
+                    NODE_1,
+                    new Replica(replica(A, NODE_1, 0, 7), "", PublishedAddress.NONE, true));
 
     @Test
     void roundTrips() {

@@ -6,6 +6,7 @@ import io.waystation.broker.group.lifecycle.ReplicaView;
 import io.waystation.spi.env.NodeClock;
 import io.waystation.spi.env.SerialExecutor;
 import io.waystation.spi.route.FloatingAddress;
+import io.waystation.spi.route.PublishedAddress;
 
 import org.jspecify.annotations.Nullable;
 
@@ -19,12 +20,14 @@ import java.util.function.Consumer;
  * Determines the address that a master publishes. This is the group's floating IP address, or the
  * node's own address if no floating address is configured or it cannot be acquired. The floating
  * address only directs clients to a node and grants no right to write. A former master that still
- * holds it is fenced by terms and leases. Runs on the group's executor, except for {@link #close}.
+ * holds it is fenced by terms and leases. Where a load balancer moves the address instead of the
+ * nodes, a {@link BalancerWatch} applies the same fallback. Runs on the group's executor, except
+ * for {@link #close}.
  */
 public final class FloatingEndpoint implements AutoCloseable {
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** The interval for a group without a floating address, which only waits for the setting. */
+    /** The interval for a group without a floating address, which needs no lease. */
     private static final long IDLE_POLL_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final GroupAlarms alarms;
@@ -37,6 +40,7 @@ public final class FloatingEndpoint implements AutoCloseable {
     private @Nullable FloatingAddress requested;
     private boolean isMisconfigured;
     private volatile String endpoint;
+    private PublishedAddress published = PublishedAddress.NONE;
 
     /**
      * Creates the endpoint of one group.
@@ -61,22 +65,26 @@ public final class FloatingEndpoint implements AutoCloseable {
     }
 
     /**
-     * Polls the group's floating address setting and the master's lease until the executor is
-     * closed. Runs the callback whenever the endpoint to publish changes. Thread-safe.
+     * Polls the group's address options, the master's lease and the load balancer until the
+     * executor is closed. Runs the callback whenever the endpoint to publish changes. Thread-safe.
      */
-    public void watch(SerialExecutor executor, Runnable onChange) {
-        pollAfter(POLL_NS, executor, onChange);
+    public void watch(SerialExecutor executor, BalancerWatch balancer, Runnable onChange) {
+        pollAfter(POLL_NS, executor, balancer, onChange);
     }
 
-    private void pollAfter(long delayNs, SerialExecutor executor, Runnable onChange) {
+    private void pollAfter(
+            long delayNs, SerialExecutor executor, BalancerWatch balancer, Runnable onChange) {
         executor.schedule(
                 delayNs,
                 () -> {
                     boolean isIdle =
                             requested == null && FloatingAddress.of(replica.options()).isEmpty();
-                    pollAfter(isIdle ? IDLE_POLL_NS : POLL_NS, executor, onChange);
+                    pollAfter(isIdle ? IDLE_POLL_NS : POLL_NS, executor, balancer, onChange);
                     String before = endpoint;
-                    if (!refresh().equals(before)) {
+                    PublishedAddress balancedBefore = published;
+                    balancer.poll(PublishedAddress.of(replica.options()), clock.monotonicNs());
+                    published = balancer.current();
+                    if (!refresh().equals(before) || !published.equals(balancedBefore)) {
                         onChange.run();
                     }
                 });
@@ -110,6 +118,11 @@ public final class FloatingEndpoint implements AutoCloseable {
     /** Returns the result of the latest {@link #refresh}. Thread-safe. */
     public String current() {
         return endpoint;
+    }
+
+    /** Returns the load balancer to publish beside the endpoint, also for a slave. */
+    public PublishedAddress published() {
+        return published;
     }
 
     private @Nullable FloatingAddress usable(@Nullable FloatingAddress address) {

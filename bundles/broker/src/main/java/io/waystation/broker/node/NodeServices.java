@@ -13,6 +13,7 @@ import io.waystation.spi.settings.data.DataSettings;
 import io.waystation.spi.site.SiteConfiguration;
 import io.waystation.spi.store.GroupStoreProvider;
 import io.waystation.spi.tls.NodeTls;
+import io.waystation.spi.tls.TlsContexts;
 import io.waystation.spi.transport.NodeTransport;
 import io.waystation.wire.net.RelayKey;
 import io.waystation.wire.net.RemotingClient;
@@ -22,7 +23,10 @@ import io.waystation.wire.net.TlsOptions;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Optional;
 import java.util.function.Supplier;
+
+import javax.net.ssl.SSLContext;
 
 /**
  * The services that all broker groups of a node share.
@@ -92,6 +96,16 @@ public record NodeServices(
                         },
                         certificates::onChange)
                 .relayKey(relayKey);
+    }
+
+    /** Returns a context that judges certificates as a strict client does; empty without TLS. */
+    Optional<SSLContext> verifyingContext() {
+        NodeTls tls = transport.tls();
+        return tls.isEnabled()
+                ? Optional.of(
+                        TlsContexts.create(
+                                Optional::empty, TlsContexts.strictTrustManager(tls::trusted)))
+                : Optional.empty();
     }
 
     /** Creates a client for the broker ports of other nodes. */

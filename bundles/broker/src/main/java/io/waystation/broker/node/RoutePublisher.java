@@ -1,5 +1,7 @@
 package io.waystation.broker.node;
 
+import io.waystation.broker.floating.BalancerProbe;
+import io.waystation.broker.floating.BalancerWatch;
 import io.waystation.broker.floating.FloatingEndpoint;
 import io.waystation.broker.group.GroupEngine;
 import io.waystation.broker.group.format.Names;
@@ -8,7 +10,6 @@ import io.waystation.broker.group.lifecycle.GroupStatus;
 import io.waystation.broker.remoting.BrokerOptions;
 import io.waystation.broker.remoting.GroupDurability;
 import io.waystation.spi.Term;
-import io.waystation.spi.env.NodeClock;
 import io.waystation.spi.env.SerialExecutor;
 import io.waystation.spi.route.BrokerRoute;
 import io.waystation.spi.route.RouteRegistry;
@@ -27,21 +28,19 @@ public final class RoutePublisher {
     private final String externalAddress;
     private final GroupEngine engine;
     private final FloatingEndpoint floating;
+    private final BalancerWatch balancer;
     private final GroupDurability durability;
     private Term term = Term.NONE;
     private boolean isMaster;
     private boolean offersTemplate;
     private boolean announcesSynchronous;
     private volatile boolean isPublished;
+    private long publishedId;
+    private String publishedEndpoint = "";
 
-    RoutePublisher(
-            RouteRegistry registry,
-            BrokerOptions options,
-            BrokerPort port,
-            GroupEngine engine,
-            NodeClock clock) {
+    RoutePublisher(NodeServices node, BrokerOptions options, BrokerPort port, GroupEngine engine) {
         this.engine = engine;
-        this.registry = registry;
+        this.registry = node.routes();
         this.options = options;
         this.durability = new GroupDurability(options, engine.replica(), registry);
         this.address = port.endpoint();
@@ -50,21 +49,32 @@ public final class RoutePublisher {
                 new FloatingEndpoint(
                         engine.alarms(),
                         engine.replica(),
-                        clock,
+                        node.environment().clock(),
                         options.bind(),
                         address,
                         port::resetConnectionsTo);
+        this.balancer =
+                new BalancerWatch(
+                        options.group(),
+                        options.node(),
+                        registry,
+                        engine.alarms(),
+                        new BalancerProbe(options.group(), node::verifyingContext));
     }
 
     /**
-     * Starts republishing the master's route whenever its floating address changes. Thread-safe.
+     * Starts republishing the route whenever the floating or the published address changes.
+     * Thread-safe.
      */
     void start(SerialExecutor executor) {
         floating.watch(
                 executor,
+                balancer,
                 () -> {
                     if (isMaster && engine.replica().isMaster()) {
                         publish(BrokerOptions.Replicas.MASTER_ID, floating.refresh());
+                    } else if (isPublished) {
+                        publish(publishedId, publishedEndpoint);
                     }
                 });
     }
@@ -176,6 +186,8 @@ public final class RoutePublisher {
 
     private void publish(long brokerId, String brokerAddress) {
         isPublished = true;
+        publishedId = brokerId;
+        publishedEndpoint = brokerAddress;
         registry.publish(
                 new BrokerRoute(
                         options.cluster(),
@@ -189,7 +201,8 @@ public final class RoutePublisher {
                         term),
                 brokerAddress.equals(engine.site().fence().primaryAddress())
                         ? engine.site().fence().primaryExternalAddress()
-                        : externalAddress);
+                        : externalAddress,
+                floating.published());
     }
 
     /** Returns whether automatically created topics belong in this group. */

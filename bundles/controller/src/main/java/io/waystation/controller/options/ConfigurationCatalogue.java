@@ -12,6 +12,7 @@ import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.replication.GroupOptions;
 import io.waystation.spi.replication.ZonePolicy;
 import io.waystation.spi.route.FloatingAddress;
+import io.waystation.spi.route.PublishedAddress;
 import io.waystation.spi.route.ZoneNetworks;
 import io.waystation.spi.settings.Scope;
 import io.waystation.spi.settings.Setting;
@@ -92,6 +93,9 @@ public final class ConfigurationCatalogue {
     /** Group options that nodes at feature level 1 would ignore. */
     private static final Set<String> LEVEL_2_OPTIONS =
             Set.of(ZonePolicy.MIN_ZONES, ZonePolicy.BELOW_MIN_ZONES, FloatingAddress.OPTION);
+
+    private static final Set<String> LEVEL_5_OPTIONS =
+            Set.of(PublishedAddress.OPTION, PublishedAddress.EXTERNAL_OPTION);
 
     private static final Pattern NODE_KEY =
             Pattern.compile("node\\.([A-Za-z0-9._-]{1,64})\\." + Configuration.DRAINED);
@@ -250,6 +254,9 @@ public final class ConfigurationCatalogue {
         Matcher matcher = KEY.matcher(key);
         if (matcher.matches() && LEVEL_2_OPTIONS.contains(matcher.group(2))) {
             features.require(FeatureLevel.V2, "The option " + key);
+        }
+        if (matcher.matches() && LEVEL_5_OPTIONS.contains(matcher.group(2))) {
+            features.require(FeatureLevel.V5, "The option " + key);
         }
     }
 

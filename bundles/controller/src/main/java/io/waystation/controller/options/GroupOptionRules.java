@@ -7,7 +7,9 @@ import io.waystation.controller.Revision;
 import io.waystation.spi.Check;
 import io.waystation.spi.replication.ZonePolicy;
 import io.waystation.spi.route.FloatingAddress;
+import io.waystation.spi.route.PublishedAddress;
 import io.waystation.spi.text.Text;
+import io.waystation.spi.topology.NodeInfo;
 
 import java.util.List;
 import java.util.Map;
@@ -52,7 +54,55 @@ public final class GroupOptionRules {
                     || !before.desiredMembers().containsAll(group.desiredMembers())) {
                 address.ifPresent(floating -> checkFloating(next, group, floating.host()));
             }
+            PublishedAddress published = PublishedAddress.of(group.options());
+            Check.input(
+                    address.isEmpty() || published.internal().isEmpty(),
+                    Text.of(
+                                    "PUBLISHED_ADDRESS_AND_FLOATING",
+                                    "Group {0} can have a floatingAddress or a publishedAddress,"
+                                            + " but not both",
+                                    group.group())
+                            .at("value"));
+            if (!published.equals(PublishedAddress.of(before.options()))) {
+                checkPublished(next, group, published);
+            }
         }
+    }
+
+    private static void checkPublished(
+            ControllerState state, GroupRecord group, PublishedAddress published) {
+        for (GroupRecord other : state.groups().values()) {
+            PublishedAddress taken = PublishedAddress.of(other.options());
+            Check.input(
+                    other.group().equals(group.group())
+                            || !(isSame(published.internal(), taken.internal())
+                                    || isSame(published.external(), taken.external())),
+                    Text.of(
+                                    "PUBLISHED_ADDRESS_IN_USE",
+                                    "Groups {0} and {1} cannot publish the same address; give each"
+                                            + " a port of its own",
+                                    group.group(),
+                                    other.group())
+                            .at("value"));
+        }
+        // Such an address would pass its probe for as long as that node is the master.
+        for (NodeInfo node : state.topology().nodes().values()) {
+            String own =
+                    node.endpoints().host() + ":" + state.topology().port(node.id(), group.group());
+            Check.input(
+                    !isSame(published.forNodes().replaceAll("[\\[\\]]", ""), own),
+                    Text.of(
+                                    "PUBLISHED_ADDRESS_OF_NODE",
+                                    "{0} is the address of node {1}; enter that of the load"
+                                            + " balancer",
+                                    published.forNodes(),
+                                    node.id())
+                            .at("value"));
+        }
+    }
+
+    private static boolean isSame(String address, String other) {
+        return !address.isEmpty() && address.equalsIgnoreCase(other);
     }
 
     private static void checkFloating(ControllerState state, GroupRecord group, String host) {

@@ -52,6 +52,7 @@ final class StatusReader implements AutoCloseable {
                 Waystation.connect(
                         ClientOptions.of(nameServers)
                                 .tls(tls)
+                                .ownBrokersOnly(true)
                                 .credentials(this::credentials)
                                 .connectTimeoutMs(timeoutMs)
                                 .callTimeoutMs(timeoutMs));

@@ -6,7 +6,9 @@ import io.waystation.wire.RequestCode;
 import io.waystation.wire.ResponseCode;
 import io.waystation.wire.Serialization;
 import io.waystation.wire.WireException;
+import io.waystation.wire.body.BrokerData;
 import io.waystation.wire.body.TopicRouteData;
+import io.waystation.wire.header.RouteRequestHeader;
 import io.waystation.wire.jms.JmsError;
 import io.waystation.wire.jms.JmsFields;
 import io.waystation.wire.jms.JmsProtocol;
@@ -25,7 +27,6 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -55,6 +56,10 @@ final class Connector implements AutoCloseable {
     static final int ROUTE_CHECK_MS = 250;
 
     private static final int LOOKUP_TIMEOUT_MS = 1_000;
+
+    /** The connect timeout while there is a second address to try. */
+    private static final int ALTERNATIVE_TIMEOUT_MS = 3_000;
+
     private static final long AVOID_NS = TimeUnit.SECONDS.toNanos(5);
     private static final long MASTER_ID = 0;
 
@@ -64,6 +69,11 @@ final class Connector implements AutoCloseable {
 
     /** The time at which each name server last failed to respond. */
     private final Map<String, Long> failedNs = new HashMap<>();
+
+    /** The load balancer of the master that was last looked up, if it has one. */
+    private @Nullable String balancer;
+
+    private boolean avoidsBalancer;
 
     /**
      * Creates a connector.
@@ -127,7 +137,8 @@ final class Connector implements AutoCloseable {
                     RemotingCommand.request(
                                     RequestCode.GET_ROUTEINFO_BY_TOPIC, Serialization.BINARY)
                             .add("topic", JmsProtocol.HOME_TOPIC)
-                            .add("acceptStandardJsonOnly", true);
+                            .add("acceptStandardJsonOnly", true)
+                            .add(RouteRequestHeader.NODE_ADDRESSES, true);
             return join(channel.call(request, LOOKUP_TIMEOUT_MS).thenApply(Connector::consume));
         } finally {
             channel.close();
@@ -148,13 +159,15 @@ final class Connector implements AutoCloseable {
         return resolved;
     }
 
-    private static String masterIn(byte[] route) {
-        return TopicRouteData.decode(route).brokers().stream()
-                .map(group -> group.addresses().get(MASTER_ID))
-                .filter(Objects::nonNull)
-                .findFirst()
-                .orElseThrow(
-                        () -> JmsError.RECONNECT.exception("the JMS home group has no master"));
+    private String masterIn(byte[] route) {
+        for (BrokerData group : TopicRouteData.decode(route).brokers()) {
+            String master = group.addresses().get(MASTER_ID);
+            if (master != null) {
+                balancer = group.publishedAddress();
+                return master;
+            }
+        }
+        throw JmsError.RECONNECT.exception("the JMS home group has no master");
     }
 
     private static @Nullable String explain(WireException e) {
@@ -178,10 +191,19 @@ final class Connector implements AutoCloseable {
         }
     }
 
+    /** Makes the next connection use the other of the master's address and its load balancer's. */
+    void alternate() {
+        avoidsBalancer = balancer != null && !avoidsBalancer;
+    }
+
     @SuppressWarnings("FutureReturnValueIgnored")
     RemotingChannel open(String master) throws InterruptedException {
         CompletableFuture<RemotingChannel> opening =
-                client.connect(resolve(master), RESPONSE_TIMEOUT_MS);
+                balancer == null
+                        ? client.connect(resolve(master), RESPONSE_TIMEOUT_MS)
+                        : client.connect(
+                                resolve(avoidsBalancer ? master : balancer),
+                                ALTERNATIVE_TIMEOUT_MS);
         try {
             return await(opening, master);
         } catch (WireException e) {

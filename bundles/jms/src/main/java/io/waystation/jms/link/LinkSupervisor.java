@@ -228,6 +228,9 @@ public final class LinkSupervisor {
                 } else if (!isRetriable(error)) {
                     throw e;
                 }
+                if (isMasterKnown) {
+                    connector.alternate();
+                }
                 isMasterKnown = false;
                 backOff(e);
             }

@@ -27,6 +27,19 @@ public interface RouteRegistry {
     }
 
     /**
+     * Publishes a route with a load balancer through which this replica has reached the master.
+     * Applications get the balancer's address as long as any replica publishes it.
+     */
+    default void publish(BrokerRoute route, String externalAddress, PublishedAddress published) {
+        publish(route, externalAddress);
+    }
+
+    /** Returns the address that applications get for a group in place of its master's. */
+    default PublishedAddress publishedAddress(GroupName group) {
+        return PublishedAddress.NONE;
+    }
+
+    /**
      * Publishes created or changed topics of a group.
      *
      * @param term the publishing master's term

@@ -12,11 +12,14 @@ import java.util.Map;
 public final class BrokerData {
 
     static final String ADDRESSES = "brokerAddrs";
+    private static final String PUBLISHED = "publishedAddress";
+    private static final Long MASTER = 0L;
 
     private final String cluster;
     private final String brokerName;
     private final Map<Long, String> addresses;
     private final @Nullable String zoneName;
+    private final @Nullable String publishedAddress;
 
     /**
      * Creates a broker group entry.
@@ -28,6 +31,16 @@ public final class BrokerData {
             String brokerName,
             Map<Long, String> addresses,
             @Nullable String zoneName) {
+        this(cluster, brokerName, addresses, zoneName, null);
+    }
+
+    private BrokerData(
+            String cluster,
+            String brokerName,
+            Map<Long, String> addresses,
+            @Nullable String zoneName,
+            @Nullable String publishedAddress) {
+        this.publishedAddress = publishedAddress;
         this.cluster = cluster;
         this.brokerName = brokerName;
         this.addresses = new LinkedHashMap<>(addresses);
@@ -41,7 +54,8 @@ public final class BrokerData {
                 in.text("cluster", ""),
                 in.requiredText("brokerName"),
                 addresses,
-                in.text("zoneName"));
+                in.text("zoneName"),
+                in.text(PUBLISHED));
     }
 
     private static Long id(String key) {
@@ -64,6 +78,9 @@ public final class BrokerData {
                         ? in -> write(addresses, in)
                         : in -> addresses.forEach(in::numberedField));
         out.field("enableActingMaster", false).field("zoneName", zoneName);
+        if (publishedAddress != null) {
+            out.field(PUBLISHED, publishedAddress);
+        }
     }
 
     /**
@@ -88,5 +105,25 @@ public final class BrokerData {
 
     public @Nullable String zoneName() {
         return zoneName;
+    }
+
+    /**
+     * Returns the {@code host:port} of a load balancer that leads to the master. It is null if the
+     * group has none, or the request did not ask for node addresses.
+     */
+    public @Nullable String publishedAddress() {
+        return publishedAddress;
+    }
+
+    /** Returns a copy with this {@link #publishedAddress}. */
+    public BrokerData withPublishedAddress(String address) {
+        return new BrokerData(cluster, brokerName, addresses, zoneName, address);
+    }
+
+    /** Returns a copy that lists the master, if there is one, under another address. */
+    public BrokerData withMasterAt(String address) {
+        Map<Long, String> next = addresses();
+        next.replace(MASTER, address);
+        return new BrokerData(cluster, brokerName, next, zoneName, publishedAddress);
     }
 }

@@ -20,6 +20,12 @@ public final class RouteRequestHeader {
     public static final String OWN_BROKERS = "ownBrokers";
 
     /**
+     * A Waystation field, also of GET_BROKER_CLUSTER_INFO. With it, a master is listed under its
+     * own address, and that of its load balancer is given separately.
+     */
+    public static final String NODE_ADDRESSES = "nodeAddresses";
+
+    /**
      * The request code of a route change notification, which has a {@code topic} field. RocketMQ
      * does not use this code.
      */

@@ -4,6 +4,7 @@ import io.waystation.controller.GroupRecord;
 import io.waystation.spi.replication.GroupOptions.BelowMinimum;
 import io.waystation.spi.replication.ZonePolicy;
 import io.waystation.spi.route.FloatingAddress;
+import io.waystation.spi.route.PublishedAddress;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -12,12 +13,17 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Describes the effects of changing a broker group's zone policy or floating address (virtual IP).
- * These options have no default in the node settings.
+ * Describes the effects of changing a broker group's zone policy, floating address (virtual IP) or
+ * published address. These options have no default in the node settings.
  */
 final class FailoverEffects {
     private static final Set<String> OPTIONS =
-            Set.of(ZonePolicy.MIN_ZONES, ZonePolicy.BELOW_MIN_ZONES, FloatingAddress.OPTION);
+            Set.of(
+                    ZonePolicy.MIN_ZONES,
+                    ZonePolicy.BELOW_MIN_ZONES,
+                    FloatingAddress.OPTION,
+                    PublishedAddress.OPTION,
+                    PublishedAddress.EXTERNAL_OPTION);
 
     private FailoverEffects() {}
 
@@ -45,7 +51,31 @@ final class FailoverEffects {
                                                     + " routes"
                                             : ""));
         }
+        PublishedAddress old = PublishedAddress.of(group.options());
+        PublishedAddress next = PublishedAddress.of(desired);
+        if (!next.internal().equals(old.internal())) {
+            effects.add(describe(group, "applications", old.internal(), next.internal()));
+        }
+        if (!next.external().equals(old.external())) {
+            effects.add(describe(group, "external applications", old.external(), next.external()));
+        }
         return effects;
+    }
+
+    private static String describe(GroupRecord group, String clients, String before, String after) {
+        return "Group %s: %s connect to %s%s"
+                .formatted(
+                        group.group(),
+                        clients,
+                        after.isEmpty()
+                                ? "the master's own address"
+                                : after + " once a probe has succeeded",
+                        before.isEmpty()
+                                ? ""
+                                : "; keep "
+                                        + before
+                                        + " running for a minute, until they have refreshed their"
+                                        + " routes");
     }
 
     private static String describe(ZonePolicy policy) {

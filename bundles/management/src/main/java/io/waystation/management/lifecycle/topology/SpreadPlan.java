@@ -13,6 +13,7 @@ import io.waystation.management.messaging.jms.JmsManagement;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.replication.GroupOptions;
 import io.waystation.spi.route.FloatingAddress;
+import io.waystation.spi.route.PublishedAddress;
 import io.waystation.spi.text.Text;
 
 import java.util.ArrayList;
@@ -145,7 +146,9 @@ final class SpreadPlan {
                         Set.of(
                                 Configuration.MEMBERS,
                                 GroupOptions.STRATEGY,
-                                FloatingAddress.OPTION));
+                                FloatingAddress.OPTION,
+                                PublishedAddress.OPTION,
+                                PublishedAddress.EXTERNAL_OPTION));
         return new GroupPlacement(access, access.state())
                 .create(
                         group,

@@ -4,6 +4,7 @@ import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
 import io.waystation.wire.body.BrokerData;
 import io.waystation.wire.body.ClusterInfo;
+import io.waystation.wire.header.RouteRequestHeader;
 import io.waystation.wire.net.RemotingClient;
 
 import org.jspecify.annotations.Nullable;
@@ -70,7 +71,7 @@ final class RouteProbe implements AutoCloseable {
                 long nowNs = System.nanoTime();
                 latest =
                         connection.call(
-                                RemotingCommand.request(RequestCode.GET_BROKER_CLUSTER_INFO),
+                                request(),
                                 response ->
                                         new Routes(
                                                 ClusterInfo.decode(response.bodyBytes()).brokers(),
@@ -80,6 +81,12 @@ final class RouteProbe implements AutoCloseable {
         } catch (CompletionException e) {
             LOG.debug("Name server {} does not respond: {}", address, e.getMessage());
         }
+    }
+
+    /** Asks for node addresses, because a dead load balancer must not count against a master. */
+    private static RemotingCommand request() {
+        return RemotingCommand.request(RequestCode.GET_BROKER_CLUSTER_INFO)
+                .add(RouteRequestHeader.NODE_ADDRESSES, true);
     }
 
     @Override

@@ -147,6 +147,20 @@
   page: broker-groups/details?name={group}
   manual: tasks/floating-address.md
 
+- name: PUBLISHED_ADDRESS
+  severity: error
+  scope: replica
+  revision: 1
+  condition: the master serves, but no replica has reached it through the group's load balancer for 5 s
+  en:
+    title: Load balancer unusable
+    remedy: Start the load balancer, or correct its configuration or the published address.
+  zh:
+    title: 负载均衡器不可用
+    remedy: 请启动负载均衡器，或更正其配置或发布地址。
+  page: broker-groups/details?name={group}
+  manual: tasks/load-balancer.md#when-the-balancer-fails
+
 # Replicas and voters
 - name: REPLICA_STOPPED
   severity: critical

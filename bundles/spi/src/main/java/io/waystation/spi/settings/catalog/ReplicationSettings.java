@@ -4,6 +4,7 @@ import static io.waystation.spi.settings.catalog.Sizes.GIB;
 import static io.waystation.spi.settings.catalog.Sizes.TIB;
 
 import io.waystation.spi.route.FloatingAddress;
+import io.waystation.spi.route.PublishedAddress;
 import io.waystation.spi.settings.Scope;
 import io.waystation.spi.settings.Setting;
 import io.waystation.spi.settings.ValueType;
@@ -12,6 +13,7 @@ import io.waystation.spi.settings.ValueType.Whole;
 import io.waystation.spi.text.Coded;
 
 import java.util.List;
+import java.util.regex.Pattern;
 
 /** The settings for replication strategies and the in-sync set. */
 final class ReplicationSettings {
@@ -83,6 +85,17 @@ final class ReplicationSettings {
                             new UnicastAddress(),
                             "Unused address in the replicas' subnet that follows the master, so"
                                     + " that clients need no new route after a failover."),
+                    Setting.group(
+                            PublishedAddress.OPTION,
+                            new BalancerAddress(),
+                            "Address of a TCP load balancer that follows the master. Applications"
+                                + " get it instead of the master's address while the replicas can"
+                                + " reach the master through it."),
+                    Setting.group(
+                            PublishedAddress.EXTERNAL_OPTION,
+                            new BalancerAddress(),
+                            "Address of the same load balancer for external clients, which use the"
+                                    + " name servers' external.port."),
                     Setting.node(
                             "broker.quarantine.bytesMax",
                             new Whole(0, 16 * TIB),
@@ -92,6 +105,32 @@ final class ReplicationSettings {
                                 + " the replica does not follow the new master."));
 
     private ReplicationSettings() {}
+
+    private record BalancerAddress() implements ValueType, Coded {
+        private static final Pattern ADDRESS =
+                Pattern.compile("([A-Za-z0-9.-]+|\\[[0-9A-Fa-f:.]+]):[1-9][0-9]*");
+        private static final Pattern WILDCARD = Pattern.compile("([0.]+|\\[[0:]+]):.*");
+
+        @Override
+        public Object parse(String text) {
+            if (!ADDRESS.matcher(text).matches() || WILDCARD.matcher(text).matches()) {
+                throw new IllegalArgumentException(text);
+            }
+            Object unused = new ValueType.Endpoints().parse(text);
+            return text;
+        }
+
+        @Override
+        public String range() {
+            return text().toString();
+        }
+
+        @Override
+        public io.waystation.spi.text.Text text() {
+            return io.waystation.spi.text.Text.of(
+                    "VALUES_BALANCER", "one host and port, such as mq.example.com:10911");
+        }
+    }
 
     private record UnicastAddress() implements ValueType, Coded {
         @Override

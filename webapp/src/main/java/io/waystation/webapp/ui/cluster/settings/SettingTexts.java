@@ -13,6 +13,7 @@ import io.waystation.webapp.ui.Texts;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -21,6 +22,10 @@ import java.util.stream.Collectors;
  * its key and its declared description. Callers must hold the session lock.
  */
 final class SettingTexts {
+    /** The group options for which the nodes have no setting. */
+    private static final Set<String> ADDRESS_OPTIONS =
+            Set.of("floatingAddress", "publishedAddress", "publishedExternalAddress");
+
     private SettingTexts() {}
 
     static String label(Declaration setting) {
@@ -48,7 +53,7 @@ final class SettingTexts {
     static String fallback(Declaration setting, boolean isOfGroups) {
         return isOfGroups
                         && setting.defaultValue().isEmpty()
-                        && !setting.key().equals("floatingAddress")
+                        && !ADDRESS_OPTIONS.contains(setting.key())
                 ? text("configuration.unset")
                 : shown(setting, setting.defaultValue());
     }
