@@ -192,6 +192,14 @@ public final class DrLink implements DisasterRecovery, AutoCloseable {
     }
 
     @Override
+    public List<String> clientAddresses(GroupName group, String site) {
+        return topology.known(site, group)
+                .filter(ReplicaView::isOpen)
+                .map(replica -> replica.status().address())
+                .toList();
+    }
+
+    @Override
     public long reportAgeMs(GroupName group, String site) {
         return topology.reportAgeMs(site, group);
     }

@@ -18,6 +18,7 @@ import io.waystation.management.cluster.settings.NodeSettings;
 import io.waystation.management.core.feature.ManagementFeature;
 import io.waystation.management.core.operation.OperationsFeature;
 import io.waystation.management.core.outbound.OutboundSettings;
+import io.waystation.management.lifecycle.balancer.LoadBalancer;
 import io.waystation.management.lifecycle.resilience.ResilienceFeature;
 import io.waystation.management.lifecycle.setup.JoinTokens;
 import io.waystation.management.lifecycle.setup.NodeReplacement;
@@ -86,6 +87,7 @@ public final class Features {
                     new ResilienceFeature(),
                     new PluginFeature(),
                     new JmsFeature(),
+                    ManagementFeature.of(LoadBalancer.class),
                     ManagementFeature.of(BrokerGroups.class, BrokerGroupsApi.class, Voters.class),
                     ManagementFeature.of(Nodes.class, Zones.class, NodesApi.class),
                     ManagementFeature.of(

@@ -192,6 +192,14 @@ public interface DisasterRecovery {
      */
     List<SiteNode> nodes();
 
+    /**
+     * Returns the {@code host:port} at which clients reach each replica of a broker group at a
+     * site, as far as the replicas have reported it. Does not block.
+     */
+    default List<String> clientAddresses(GroupName group, String site) {
+        return List.of();
+    }
+
     /** Returns a broker group's newest known epoch, or {@link SiteEpoch#NONE}. Does not block. */
     default SiteEpoch epoch(GroupName group) {
         return SiteEpoch.NONE;

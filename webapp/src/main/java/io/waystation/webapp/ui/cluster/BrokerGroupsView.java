@@ -68,6 +68,7 @@ public final class BrokerGroupsView extends LiveView<BrokerGroupsView.Data> {
         offerRowActions();
         addToBar(button("storage", () -> Links.open(Links.STORAGE)));
         if (CurrentUser.operatorOrNull() != null && !operator().setup().isStandalone()) {
+            addToBar(BalancerDialog.button(this));
             action(
                             GroupLifecycle.CREATE_BROKER_GROUP,
                             "create-broker-group",

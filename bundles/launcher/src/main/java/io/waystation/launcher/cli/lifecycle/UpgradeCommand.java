@@ -31,6 +31,7 @@ import java.util.Map;
             TopologyCommand.class,
             CheckCommand.class,
             RepairCommand.class,
+            LoadBalancerCommand.class,
             GroupLifecycleCommands.SpreadCluster.class,
             ClusterRestoreCommand.class,
             RecoverCommand.class,

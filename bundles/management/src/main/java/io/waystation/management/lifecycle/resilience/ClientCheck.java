@@ -26,8 +26,13 @@ import java.util.function.Function;
  *
  * @param masters the master of each broker group, as the routes name it
  * @param placements each set of groups to which the producers of some topic write
+ * @param balanced the groups whose routes have the address of a load balancer
  */
-record ClientCheck(ClusterLayout layout, Map<String, Master> masters, Set<Set<String>> placements) {
+record ClientCheck(
+        ClusterLayout layout,
+        Map<String, Master> masters,
+        Set<Set<String>> placements,
+        Set<String> balanced) {
     static final List<Finding> UNKNOWN = List.of(Kind.CLIENTS_UNKNOWN.of("", List.of()));
 
     /** A producer tries this many groups in turn. */
@@ -100,8 +105,10 @@ record ClientCheck(ClusterLayout layout, Map<String, Master> masters, Set<Set<St
     private Kind outcome(GroupLayout group, Set<String> placement) {
         Master master = master(group.name());
         // A master that cannot hold the floating address publishes its own.
-        if (master.address()
-                .startsWith(group.options().getOrDefault(FloatingAddress.OPTION, "") + ":")) {
+        if (balanced.contains(group.name())
+                || master.address()
+                        .startsWith(
+                                group.options().getOrDefault(FloatingAddress.OPTION, "") + ":")) {
             return Kind.CLIENTS_FOLLOW_ADDRESS;
         }
         long lost =

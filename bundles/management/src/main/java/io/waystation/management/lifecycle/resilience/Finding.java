@@ -124,19 +124,22 @@ public record Finding(
         CLIENTS_AWAIT_ROUTES(
                 Severity.INFO,
                 "Some topics depend on one node, the master of their group ({1}). If its process"
-                        + " dies, RocketMQ''s default client fails to send for up to 30 s after the"
-                        + " election; if its machine goes silent, for up to 60 s. Run ''waystation"
-                        + " cluster spread TOPIC... --dry-run'', or set a floating address."),
+                    + " dies, RocketMQ''s default client fails to send for up to 30 s after the"
+                    + " election; if its machine goes silent, for up to 60 s. Put a load balancer"
+                    + " in front with ''waystation cluster load-balancer'', set a floating address,"
+                    + " or run ''waystation cluster spread TOPIC... --dry-run''."),
         CLIENTS_RETRY(
                 Severity.INFO,
                 "On topics that span several masters ({1}), RocketMQ''s default client retries"
                     + " unordered, synchronous sends on another if a process dies. Other sends fail"
                     + " for up to 30 s after the election. If a machine goes silent, its share of"
-                    + " all sends times out for up to 60 s; a floating address prevents that."),
+                    + " all sends times out for up to 60 s; a load balancer or a floating address"
+                    + " prevents that."),
         CLIENTS_FOLLOW_ADDRESS(
                 Severity.INFO,
-                "With a floating address ({1}), RocketMQ''s default client resumes all sends within"
-                        + " seconds of the election, also if a machine goes silent."),
+                "With a load balancer or a floating address ({1}), RocketMQ''s default client"
+                    + " resumes all sends within seconds of the election, also if a machine goes"
+                    + " silent."),
         CLIENTS_UNKNOWN(
                 Severity.INFO,
                 "What clients would see during a failover is unknown, because a master does not"

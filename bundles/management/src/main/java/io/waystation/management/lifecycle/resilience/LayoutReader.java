@@ -29,12 +29,14 @@ import io.waystation.spi.replication.ZonePolicy;
 import io.waystation.spi.route.ClientZones;
 import io.waystation.spi.text.Text;
 import io.waystation.spi.topology.NodeInfo;
+import io.waystation.wire.body.BrokerData;
 
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * Builds a {@link ClusterLayout} by querying the controller, the replicas and the nodes.
@@ -105,11 +107,19 @@ public final class LayoutReader {
             return new ClientCheck(
                             layout,
                             masters,
-                            ClientCheck.placements(masters, cluster.topicSettings()::at))
+                            ClientCheck.placements(masters, cluster.topicSettings()::at),
+                            balancedGroups())
                     .findings(view.state().configuration().failureDetectionMs());
         } catch (WaystationException noResponse) {
             return ClientCheck.UNKNOWN;
         }
+    }
+
+    private Set<String> balancedGroups() {
+        return cluster.admin().cluster().brokers().values().stream()
+                .filter(group -> group.publishedAddress() != null)
+                .map(BrokerData::brokerName)
+                .collect(Collectors.toSet());
     }
 
     /** Returns a finding for each client port whose health is unknown. */

@@ -39,6 +39,15 @@ final class ClientCheckTest {
     }
 
     @Test
+    void aLoadBalancerCountsOnlyForTheGroupsWhoseRoutesHaveIt() {
+        add("balanced", "n1", "n1:1", NODES);
+        add("direct", "n1", "n1:2", NODES);
+        assertEquals(
+                "AWAIT_ELECTION[1] AWAIT_ROUTES[direct] FOLLOW_ADDRESS[balanced]",
+                advice(500, "balanced", "direct"));
+    }
+
+    @Test
     void promisesNothingForAGroupThatCannotFailOver() {
         add("a", "n1", "n1:1", List.of("n1", "n2"));
         assertEquals("", advice(500, "a"));
@@ -62,7 +71,10 @@ final class ClientCheckTest {
                         .map(id -> new Member(id, "", List.of("nameserver"), Health.UP, true))
                         .toList();
         return new ClientCheck(
-                        new ClusterLayout(nodes, NODES, groups), masters, Set.of(Set.of(placement)))
+                        new ClusterLayout(nodes, NODES, groups),
+                        masters,
+                        Set.of(Set.of(placement)),
+                        Set.of("balanced"))
                 .findings(detectionMs).stream()
                         .map(
                                 finding ->

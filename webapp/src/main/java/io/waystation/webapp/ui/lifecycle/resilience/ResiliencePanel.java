@@ -15,10 +15,12 @@ import io.waystation.management.lifecycle.topology.ClusterSpread;
 import io.waystation.management.service.Operator;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.CurrentUser;
+import io.waystation.webapp.ui.cluster.BalancerDialog;
 
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -34,6 +36,7 @@ public final class ResiliencePanel extends HorizontalLayout {
 
     private final ReportView report = new ReportView();
     private final Button repair;
+    private final Button balancer;
     private final Button spread;
     private final int nodesMin;
     private transient @Nullable ResilienceReport latest;
@@ -48,6 +51,7 @@ public final class ResiliencePanel extends HorizontalLayout {
         this.nodesMin = nodesMin;
         repair = view.button("repair-cluster", () -> new RepairForm(view).open());
         repair.setVisible(false);
+        balancer = BalancerDialog.button(view);
         spread = view.button("spread-cluster", () -> new SpreadForm(view).open());
         setId("resilience");
         setWidthFull();
@@ -106,17 +110,19 @@ public final class ResiliencePanel extends HorizontalLayout {
         setVisible(result.nodes() >= nodesMin);
         latest = result;
         report.show(result);
-        if (maySpread
-                && result.findings().stream()
-                        .map(Finding::kind)
-                        .anyMatch(Finding.Kind.CLIENTS_AWAIT_ROUTES::equals)) {
-            report.add(spread);
+        List<Finding.Kind> kinds = result.findings().stream().map(Finding::kind).toList();
+        boolean awaitsRoutes = kinds.contains(Finding.Kind.CLIENTS_AWAIT_ROUTES);
+        if (awaitsRoutes || kinds.contains(Finding.Kind.CLIENTS_RETRY)) {
+            HorizontalLayout remedies = new HorizontalLayout(balancer);
+            if (maySpread && awaitsRoutes) {
+                remedies.add(spread);
+            }
+            report.add(remedies);
         }
         repair.setVisible(
                 mayRepair
                         && result.nodes() > 1
-                        && result.findings().stream()
-                                .map(Finding::kind)
+                        && kinds.stream()
                                 .anyMatch(
                                         kind ->
                                                 kind != Finding.Kind.SINGLE_ZONE

@@ -4,7 +4,6 @@ import com.vaadin.flow.component.Component;
 import com.vaadin.flow.component.button.Button;
 import com.vaadin.flow.component.button.ButtonVariant;
 import com.vaadin.flow.component.checkbox.Checkbox;
-import com.vaadin.flow.component.html.Anchor;
 import com.vaadin.flow.component.html.Pre;
 import com.vaadin.flow.component.html.Span;
 import com.vaadin.flow.component.orderedlayout.FlexComponent;
@@ -12,8 +11,6 @@ import com.vaadin.flow.component.orderedlayout.HorizontalLayout;
 import com.vaadin.flow.component.orderedlayout.VerticalLayout;
 import com.vaadin.flow.component.select.Select;
 import com.vaadin.flow.component.textfield.TextField;
-import com.vaadin.flow.server.streams.DownloadHandler;
-import com.vaadin.flow.server.streams.DownloadResponse;
 
 import io.waystation.management.messaging.onboarding.Application;
 import io.waystation.management.messaging.onboarding.ExampleProgram;
@@ -23,9 +20,8 @@ import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.CopyButton;
 import io.waystation.webapp.ui.CurrentUser;
 import io.waystation.webapp.ui.Status;
+import io.waystation.webapp.ui.TextDownload;
 
-import java.io.ByteArrayInputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.function.BiFunction;
 
 /** Asks what an application needs, creates that, and shows a program that uses it. */
@@ -100,9 +96,11 @@ public final class OnboardingPanel extends VerticalLayout {
         code.setId("example");
         code.setMaxHeight("none");
         HorizontalLayout files =
-                row(new CopyButton(code), download("example-file", "Example.java", program.code()));
+                row(
+                        new CopyButton(code),
+                        TextDownload.link("example-file", "Example.java", program.code()));
         if (!program.caPem().isEmpty()) {
-            files.add(download("example-ca", "ca.pem", program.caPem()));
+            files.add(TextDownload.link("example-ca", "ca.pem", program.caPem()));
         }
         switch (client.getValue()) {
             case JMS -> ClientLibraries.links("waystation-jms-.*\\.jar").forEach(files::add);
@@ -116,21 +114,5 @@ public final class OnboardingPanel extends VerticalLayout {
                 new Span(getTranslation("onboarding.run")),
                 files,
                 code);
-    }
-
-    private static Anchor download(String id, String file, String text) {
-        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-        Anchor link =
-                new Anchor(
-                        DownloadHandler.fromInputStream(
-                                _ ->
-                                        new DownloadResponse(
-                                                new ByteArrayInputStream(bytes),
-                                                file,
-                                                "application/octet-stream",
-                                                bytes.length)),
-                        file);
-        link.setId(id);
-        return link;
     }
 }
