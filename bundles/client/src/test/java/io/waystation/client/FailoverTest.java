@@ -13,6 +13,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -63,6 +64,31 @@ class FailoverTest {
             awaitPrompt(send);
             assertEquals(1, next.stored.size());
             assertFalse(send.join().resent());
+        }
+    }
+
+    @Test
+    void sendFallsBackFromADeadBalancerWithoutANameServer() throws Exception {
+        try (FakeCluster cluster = new FakeCluster(1);
+                FakeCluster front = new FakeCluster(1)) {
+            cluster.balancer = front.broker().address();
+            Producer producer = cluster.client(options(cluster)).producer(producer());
+            producer.send(MESSAGE);
+            assertEquals(1, front.broker().stored.size());
+
+            cluster.routeDelay = new CompletableFuture<>();
+            front.broker().close();
+            producer.sendAsync(MESSAGE).get(PROMPT_NS, TimeUnit.NANOSECONDS);
+            assertEquals(1, cluster.broker().stored.size());
+        }
+    }
+
+    @Test
+    void administrationToolsUseNodeAddresses() {
+        try (FakeCluster cluster = new FakeCluster(1)) {
+            cluster.balancer = "balancer.invalid:1";
+            Waystation tool = cluster.client(options(cluster).ownBrokersOnly(true));
+            assertEquals(Set.of(cluster.broker().address()), tool.admin().cluster().masters());
         }
     }
 

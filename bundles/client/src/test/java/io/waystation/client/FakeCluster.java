@@ -54,6 +54,9 @@ final class FakeCluster implements AutoCloseable {
      */
     volatile boolean autoCreatesTopics;
 
+    /** The published address of the brokers; empty if they have none. */
+    volatile String balancer = "";
+
     /** Route requests get their responses once this is complete. */
     volatile CompletableFuture<Void> routeDelay = CompletableFuture.allOf();
 
@@ -113,7 +116,8 @@ final class FakeCluster implements AutoCloseable {
         List<BrokerData> masters = new ArrayList<>();
         for (FakeBroker broker : brokers) {
             long id = isWithoutMasters ? 1 : 0;
-            masters.add(new BrokerData("C", broker.name, Map.of(id, broker.address()), null));
+            BrokerData group = new BrokerData("C", broker.name, Map.of(id, broker.address()), null);
+            masters.add(balancer.isEmpty() ? group : group.withPublishedAddress(balancer));
         }
         return masters;
     }

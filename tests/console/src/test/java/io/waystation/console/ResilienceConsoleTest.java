@@ -33,6 +33,13 @@ final class ResilienceConsoleTest {
                 browser.seeText("#resilience", "fails to send for up to 30 s");
                 browser.seeText("#resilience", "replaced after about 6 s");
                 browser.picture("client-advice");
+                browser.click("#load-balancer");
+                browser.seeText("#haproxy", "option httpchk GET /health/master/g1");
+                browser.click("#proxy-protocol");
+                browser.seeText("#haproxy", "send-proxy-v2");
+                browser.picture("load-balancer");
+                browser.click("#submit");
+                browser.seeGone("#haproxy");
                 browser.click("#spread-cluster");
                 browser.seeText("#preview", "Create broker group g3");
                 browser.click("#topics input");

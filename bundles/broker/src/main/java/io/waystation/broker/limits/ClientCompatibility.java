@@ -116,7 +116,8 @@ public final class ClientCompatibility {
         return out.flip();
     }
 
-    private static boolean isBefore5(RemotingCommand request) {
+    /** Returns whether a request has the protocol version of a RocketMQ release before 5.0. */
+    public static boolean isBefore5(RemotingCommand request) {
         return request.version() < VERSION_5_0_0;
     }
 }

@@ -161,6 +161,9 @@ final class BrokerEvents {
             LOG.info("No longer master of group {}", group);
             broker.routes.notMaster();
             broker.services.forwarder().deposed();
+            if (broker.services.forwarder().refusesOldPulls()) {
+                broker.services.pulls().release(_ -> true);
+            }
             broker.services.sessions().resets().clear();
             broker.services.sessions().redelivery().clear();
             broker.jmsHome.stop();

@@ -33,11 +33,20 @@ public final class HaProxy implements AutoCloseable {
      * @param sections its {@code listen} sections; at least one server needs {@code check}
      */
     public HaProxy(Path directory, String sections) throws IOException {
+        this(directory, DEFAULTS + sections, "Health check .* succeeded");
+    }
+
+    /**
+     * Starts HAProxy with a file that a node has generated, and waits until it has found a slave.
+     */
+    public static HaProxy generated(Path directory, String file) throws IOException {
+        return new HaProxy(directory, file, "Server group-.* is DOWN");
+    }
+
+    private HaProxy(Path directory, String file, String readyLine) throws IOException {
         Prerequisites.require(Files.isExecutable(PROGRAM), "Install the package haproxy");
         Path settings =
-                Files.writeString(
-                        Files.createDirectories(directory).resolve("haproxy.cfg"),
-                        DEFAULTS + sections);
+                Files.writeString(Files.createDirectories(directory).resolve("haproxy.cfg"), file);
         process =
                 ServerProcess.start(
                         new ServerProcess.Launch(
@@ -45,7 +54,7 @@ public final class HaProxy implements AutoCloseable {
                                 List.of(PROGRAM.toString(), "-db", "-f", settings.toString()),
                                 Map.of(),
                                 directory,
-                                Pattern.compile("Health check .* succeeded")));
+                                Pattern.compile(readyLine)));
         process.awaitReady(Duration.ofSeconds(30));
     }
 

@@ -6,6 +6,7 @@ import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.BrokerOptions;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.route.BrokerRoute;
+import io.waystation.spi.route.PublishedAddress;
 
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -16,19 +17,38 @@ final class MasterLocator {
     /** How long a new master may refuse writes while its slaves connect, and may lack clients. */
     private static final long SETTLE_NS = TimeUnit.SECONDS.toNanos(3);
 
+    /** Covers the half second in which a load balancer notices a former master. */
+    private static final long CUT_OFF_NS = TimeUnit.SECONDS.toNanos(2);
+
     private final BrokerContext context;
     private final SiteGate site;
     private volatile long settledNs;
+    private volatile long cutOffNs;
 
     MasterLocator(BrokerContext context, SiteGate site) {
         this.context = context;
         this.site = site;
         settledNs = context.clock().monotonicNs();
+        cutOffNs = settledNs;
     }
 
     /** Records that this replica has become the master. */
     void elected() {
         settledNs = context.clock().monotonicNs() + SETTLE_NS;
+    }
+
+    /** Records that this replica is no longer the master. */
+    void deposed() {
+        if (!context.routes()
+                .publishedAddress(context.options().group())
+                .equals(PublishedAddress.NONE)) {
+            cutOffNs = context.clock().monotonicNs() + CUT_OFF_NS;
+        }
+    }
+
+    /** Returns whether a load balancer is about to close its connections to this replica. */
+    boolean isBeingCutOff() {
+        return context.clock().monotonicNs() - cutOffNs < 0 && !isHere();
     }
 
     /** Returns whether this replica became the master within the last few seconds. */

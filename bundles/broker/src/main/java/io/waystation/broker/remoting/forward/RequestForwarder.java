@@ -3,11 +3,13 @@ package io.waystation.broker.remoting.forward;
 import io.netty.buffer.Unpooled;
 import io.waystation.broker.group.command.Refusal;
 import io.waystation.broker.group.site.SiteGate;
+import io.waystation.broker.limits.ClientCompatibility;
 import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.Refusals;
 import io.waystation.broker.timer.OnDemandTimer;
 import io.waystation.spi.access.ClientAccess;
 import io.waystation.wire.RemotingCommand;
+import io.waystation.wire.ResponseCode;
 import io.waystation.wire.header.SendRequestHeader;
 import io.waystation.wire.net.RemotingChannel;
 import io.waystation.wire.net.RequestHandler;
@@ -71,6 +73,15 @@ public final class RequestForwarder implements AutoCloseable {
         RequestKind kind = RequestKind.of(request);
         if (kind == RequestKind.LOCAL) {
             local.handle(channel, request);
+            return;
+        }
+        if (kind == RequestKind.PULL
+                && ClientCompatibility.isBefore5(request)
+                && refusesOldPulls()) {
+            channel.respond(
+                    request.response(
+                            ResponseCode.SERVICE_NOT_AVAILABLE,
+                            "the master has changed; pull again"));
             return;
         }
         ClientRelay relay = relayOf(channel);
@@ -192,6 +203,14 @@ public final class RequestForwarder implements AutoCloseable {
         return relay != null && relay.isActive();
     }
 
+    /**
+     * Returns whether the pulls of clients before 5.0 fail now. They repeat a failed pull after 3
+     * s, but wait 30 s for one whose connection a load balancer has closed (decision 0115).
+     */
+    public boolean refusesOldPulls() {
+        return locator.isBeingCutOff();
+    }
+
     /** Called when this replica becomes the master. */
     public void elected() {
         locator.elected();
@@ -204,6 +223,7 @@ public final class RequestForwarder implements AutoCloseable {
 
     /** Registers all clients with the next master. Called when this replica stops being master. */
     public void deposed() {
+        locator.deposed();
         if (locator.hasCandidates()) {
             for (ClientRelay relay : relays) {
                 relay.activate();

@@ -33,12 +33,6 @@ record HaProxyFile(String bind, boolean proxyProtocol, long failureDetectionMs) 
                 timeout server 10m
             """;
 
-    private static final String RESET =
-            """
-                # Reset connections. After a graceful close, a RocketMQ 4 client waits for its timeout.
-                option nolinger
-            """;
-
     private static final String HOLD =
             """
                 # During an election, hold new connections, so that clients do not use up their retries.
@@ -63,9 +57,6 @@ record HaProxyFile(String bind, boolean proxyProtocol, long failureDetectionMs) 
         out.append("\nlisten ").append(listener.name()).append('\n');
         Stream.concat(Stream.of(listener.port()), listener.otherPorts().stream())
                 .forEach(port -> line(out, "bind " + Addresses.format(bind, port)));
-        if (listener.kind() != Kind.PROTOCOL) {
-            out.append(RESET);
-        }
         if (isGroup) {
             out.append(HOLD.formatted(listener.name()));
         }

@@ -168,7 +168,7 @@ public final class LoadBalancer {
                 Text.of(
                         "BALANCER_REQUIREMENTS",
                         "The balancer must pass TCP through, check each target on its own port, and"
-                                + " reset the connections to a target that fails its check."));
+                                + " close the connections to a target that fails its check."));
         List<GroupName> unpublished =
                 layout.published().keySet().stream()
                         .filter(
