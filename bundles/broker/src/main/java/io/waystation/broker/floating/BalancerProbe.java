@@ -3,8 +3,8 @@ package io.waystation.broker.floating;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.waystation.spi.GroupName;
+import io.waystation.wire.health.HealthCheck;
 import io.waystation.wire.net.Addresses;
-import io.waystation.wire.net.HealthCheck;
 
 import java.io.IOException;
 import java.io.InputStream;

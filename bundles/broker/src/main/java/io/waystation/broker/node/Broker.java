@@ -29,9 +29,9 @@ import io.waystation.spi.replication.ReplicationStrategy;
 import io.waystation.spi.store.GroupStore;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.ResponseCode;
+import io.waystation.wire.health.HealthCheck;
 import io.waystation.wire.message.HostAddress;
 import io.waystation.wire.net.AcceptedConnection;
-import io.waystation.wire.net.HealthCheck;
 import io.waystation.wire.net.RemotingChannel;
 import io.waystation.wire.net.RequestHandler;
 

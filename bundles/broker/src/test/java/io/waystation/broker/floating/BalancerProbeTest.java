@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.broker.floating.BalancerProbe.Verdict;
 import io.waystation.spi.GroupName;
-import io.waystation.wire.net.HealthCheck;
+import io.waystation.wire.health.HealthCheck;
 import io.waystation.wire.net.IoThreads;
 import io.waystation.wire.net.RemotingOptions;
 import io.waystation.wire.net.RemotingServer;

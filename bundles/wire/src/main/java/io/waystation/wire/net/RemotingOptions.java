@@ -5,6 +5,7 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.waystation.wire.Credentials;
 import io.waystation.wire.RemotingCommand;
+import io.waystation.wire.health.HealthCheck;
 
 import org.jspecify.annotations.Nullable;
 

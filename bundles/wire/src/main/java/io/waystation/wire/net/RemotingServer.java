@@ -10,6 +10,7 @@ import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.Promise;
+import io.waystation.wire.health.HealthCheck;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -123,7 +124,7 @@ public final class RemotingServer implements AutoCloseable {
         channel.pipeline().addLast(new ResetOnCrash(), new ProxyHeader(options.trustedProxies()));
         HealthCheck check = options.healthCheck();
         if (check != null) {
-            channel.pipeline().addLast(new HealthCheckDetector(check));
+            channel.pipeline().addLast(check.newHandler());
         }
         channel.pipeline().addLast(new TlsDetector(connection, options), connection);
     }

@@ -23,6 +23,7 @@ import io.waystation.webapp.ui.Panel;
 import io.waystation.webapp.ui.RowActions;
 import io.waystation.webapp.ui.Rows;
 import io.waystation.webapp.ui.Status;
+import io.waystation.webapp.ui.lifecycle.balancer.BalancerDialog;
 import io.waystation.webapp.ui.lifecycle.topology.TopologyForms;
 
 import java.util.List;

@@ -9,8 +9,8 @@ import io.waystation.spi.GroupName;
 import io.waystation.spi.route.PublishedAddress;
 import io.waystation.spi.topology.NodeInfo;
 import io.waystation.spi.topology.Topology;
+import io.waystation.wire.health.HealthCheck;
 import io.waystation.wire.net.Addresses;
-import io.waystation.wire.net.HealthCheck;
 
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -15,7 +15,7 @@ import io.waystation.management.lifecycle.topology.ClusterSpread;
 import io.waystation.management.service.Operator;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.CurrentUser;
-import io.waystation.webapp.ui.cluster.BalancerDialog;
+import io.waystation.webapp.ui.lifecycle.balancer.BalancerDialog;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,12 +1,14 @@
-package io.waystation.wire.net;
+package io.waystation.wire.health;
+
+import io.netty.channel.ChannelHandler;
 
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * A load balancer's HTTP check, which a {@link RemotingServer} answers on its own port. The check
- * is plaintext even if TLS is enforced, and needs no credentials. Thread-safe.
+ * A load balancer's HTTP check, which a remoting server answers on its own port. The check is
+ * plaintext even if TLS is enforced, and needs no credentials. Thread-safe.
  */
 public final class HealthCheck {
     /**
@@ -36,6 +38,11 @@ public final class HealthCheck {
     /** Returns the path of the check that only the serving master of a broker group passes. */
     public static String masterPath(String group) {
         return "/health/master/" + group;
+    }
+
+    /** Returns the handler of one connection. It must precede TLS in the pipeline. */
+    public ChannelHandler newHandler() {
+        return new HealthCheckDetector(this);
     }
 
     CompletableFuture<String> respond(String target) {

@@ -1,4 +1,4 @@
-package io.waystation.webapp.ui.cluster;
+package io.waystation.webapp.ui.lifecycle.balancer;
 
 import com.vaadin.flow.component.button.Button;
 import com.vaadin.flow.component.checkbox.Checkbox;

@@ -1,4 +1,4 @@
-package io.waystation.wire.net;
+package io.waystation.wire.health;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;

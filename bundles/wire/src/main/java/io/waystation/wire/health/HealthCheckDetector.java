@@ -1,4 +1,4 @@
-package io.waystation.wire.net;
+package io.waystation.wire.health;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 

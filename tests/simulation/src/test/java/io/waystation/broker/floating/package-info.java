@@ -1,0 +1,4 @@
+@NullMarked
+package io.waystation.broker.floating;
+
+import org.jspecify.annotations.NullMarked;
