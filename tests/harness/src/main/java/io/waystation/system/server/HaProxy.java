@@ -58,8 +58,13 @@ public final class HaProxy implements AutoCloseable {
         process.awaitReady(Duration.ofSeconds(30));
     }
 
+    /** Ends HAProxy at once, as a crash would. */
+    public void kill() {
+        process.kill();
+    }
+
     @Override
     public void close() {
-        process.kill();
+        kill();
     }
 }

@@ -43,6 +43,8 @@ final class PublishedAddressTest {
     private static final String HOST = "127.0.0.2";
     private static final String KEY = "group.g1.publishedAddress";
 
+    private static final String MARK_CLIENTS = "\n tcp-request connection set-src ipv4(192.0.2.7)";
+
     @TempDir Path directory;
 
     @Test
@@ -116,10 +118,7 @@ final class PublishedAddressTest {
                     api.get("/cluster/load-balancer", Map.of("bind", HOST, "proxyProtocol", "true"))
                             .path("haproxy")
                             .asText()
-                            .replace(
-                                    "listen group-g1\n",
-                                    "listen group-g1\n"
-                                        + "    tcp-request connection set-src ipv4(192.0.2.7)\n");
+                            .replace("listen group-g1", "listen group-g1" + MARK_CLIENTS);
             try (HaProxy balancer = HaProxy.generated(directory.resolve(HOST), file)) {
                 set(api, KEY, address);
                 awaitPublished(nodes, "n1", address);
@@ -143,7 +142,7 @@ final class PublishedAddressTest {
                                             term(nodes)),
                                     "",
                                     new PublishedAddress(address, ""));
-                    balancer.close();
+                    balancer.kill();
                     jms.createProducer().send(jms.createQueue("work"), "second");
                     assertFalse(api.get("/connections").toString().contains("192.0.2.7"));
                     assertEquals(address, published(nodes, "n1"));

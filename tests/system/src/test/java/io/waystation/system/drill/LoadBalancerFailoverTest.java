@@ -12,6 +12,7 @@ import io.waystation.client.Producer;
 import io.waystation.client.ProducerOptions;
 import io.waystation.client.Waystation;
 import io.waystation.system.client.ClientVersion;
+import io.waystation.system.client.Sent;
 import io.waystation.system.server.HaProxy;
 import io.waystation.system.server.NodeKind;
 
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** Tests a published address with HAProxy, node processes and RocketMQ's default clients. */
 @Tag("full")
@@ -113,7 +115,7 @@ final class LoadBalancerFailoverTest {
 
     /** Sends with every producer, retrying as an application would, and returns the bodies. */
     private Set<String> send(List<DefaultClients> clients, Duration limit) {
-        Map<String, Runnable> unsent = new HashMap<>();
+        Map<String, Supplier<Sent>> unsent = new HashMap<>();
         String suffix = " " + ++round;
         for (DefaultClients each : clients) {
             each.senders()
@@ -138,10 +140,9 @@ final class LoadBalancerFailoverTest {
         Awaitility.await().atMost(limit).until(() -> clients.received().containsAll(bodies));
     }
 
-    private static boolean succeeds(Runnable send) {
+    private static boolean succeeds(Supplier<Sent> send) {
         try {
-            send.run();
-            return true;
+            return send.get().offset() >= 0;
         } catch (RuntimeException failed) {
             return false;
         }
@@ -152,7 +153,7 @@ final class LoadBalancerFailoverTest {
         try (Waystation client = nodes.connect()) {
             Producer producer = client.producer(ProducerOptions.group("own"));
             producer.send(Message.of(TOPIC, "through the balancer"));
-            proxy.close();
+            proxy.kill();
             producer.send(Message.of(TOPIC, "to the node"));
         }
         awaitCheck(nodes, "the alarm", "PUBLISHED_ADDRESS");
