@@ -13,6 +13,7 @@ import io.waystation.wire.body.NameList;
 import io.waystation.wire.body.TextTable;
 import io.waystation.wire.body.TopicRouteData;
 import io.waystation.wire.header.RouteRequestHeader;
+import io.waystation.wire.health.HealthCheck;
 import io.waystation.wire.jms.JmsProtocol;
 import io.waystation.wire.message.Names;
 import io.waystation.wire.net.RemotingChannel;
@@ -66,7 +67,9 @@ final class NameServerRequests {
     RequestHandler router() {
         return new RequestRouter()
                 .on(RequestCode.GET_ROUTEINFO_BY_TOPIC, this::route)
-                .on(RequestCode.GET_BROKER_CLUSTER_INFO, body(request -> routes.clusters()))
+                .on(
+                        RequestCode.GET_BROKER_CLUSTER_INFO,
+                        body(request -> routesFor(request).clusters()))
                 .on(
                         RequestCode.GET_ALL_TOPIC_LIST_FROM_NAMESERVER,
                         body(request -> routes.topics()))
@@ -91,6 +94,15 @@ final class NameServerRequests {
                 .on(RequestCode.GET_KVLIST_BY_NAMESPACE, handler(this::listConfig))
                 .on(RequestCode.GET_NAMESRV_CONFIG, body(request -> settings.getBytes(UTF_8)))
                 .on(RequestCode.UPDATE_NAMESRV_CONFIG, handler(this::refuseSettings));
+    }
+
+    /** Returns a check that fails while this name server sends its clients to another one. */
+    HealthCheck healthCheck() {
+        return new HealthCheck(
+                HealthCheck.NAME_SERVER_PATH,
+                () ->
+                        CompletableFuture.completedFuture(
+                                !routes.isIsolated() && routes.overlay().isReady()));
     }
 
     private void route(RemotingChannel channel, RemotingCommand request) throws Exception {
@@ -143,8 +155,12 @@ final class NameServerRequests {
         // lookup for Waystation's own client, which would conclude that such a topic exists. That
         // client is the only one that sets the WATCH header field.
         return request.has(RouteRequestHeader.WATCH)
-                ? routes.route(topic, zone)
-                : routes.routeOfTopicOrBrokers(topic, zone);
+                ? routesFor(request).route(topic, zone)
+                : routesFor(request).routeOfTopicOrBrokers(topic, zone);
+    }
+
+    private RouteResponses routesFor(RemotingCommand request) {
+        return request.has(RouteRequestHeader.NODE_ADDRESSES) ? routes.withNodeAddresses() : routes;
     }
 
     private static UnaryOperator<byte[]> dialectOf(RemotingCommand request) {

@@ -5,6 +5,7 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.waystation.wire.Credentials;
 import io.waystation.wire.RemotingCommand;
+import io.waystation.wire.health.HealthCheck;
 
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +32,7 @@ public final class RemotingOptions {
     private TlsMode tlsMode = TlsMode.PERMISSIVE;
     private @Nullable SslContext sslContext;
     private @Nullable RelayKey relayKey;
+    private @Nullable HealthCheck healthCheck;
     private Predicate<InetAddress> trustedProxies = address -> false;
     private PeerCheck.@Nullable Factory peerChecks;
     private UnaryOperator<Runnable> peerChanges = listener -> () -> {};
@@ -143,6 +145,16 @@ public final class RemotingOptions {
     public RemotingOptions trustedProxies(Predicate<InetAddress> isTrusted) {
         trustedProxies = isTrusted;
         return this;
+    }
+
+    /** Makes a server answer a load balancer's HTTP check; default: none. */
+    public RemotingOptions healthCheck(HealthCheck check) {
+        healthCheck = check;
+        return this;
+    }
+
+    @Nullable HealthCheck healthCheck() {
+        return healthCheck;
     }
 
     Predicate<InetAddress> trustedProxies() {

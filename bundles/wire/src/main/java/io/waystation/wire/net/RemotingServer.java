@@ -10,6 +10,7 @@ import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.Promise;
+import io.waystation.wire.health.HealthCheck;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -120,12 +121,12 @@ public final class RemotingServer implements AutoCloseable {
         Connection connection = new Connection(channel, handler, options, logLimiter, budget);
         connections.add(connection);
         channel.closeFuture().addListener(done -> connections.remove(connection));
-        channel.pipeline()
-                .addLast(
-                        new ResetOnCrash(),
-                        new ProxyHeader(options.trustedProxies()),
-                        new TlsDetector(connection, options),
-                        connection);
+        channel.pipeline().addLast(new ResetOnCrash(), new ProxyHeader(options.trustedProxies()));
+        HealthCheck check = options.healthCheck();
+        if (check != null) {
+            channel.pipeline().addLast(check.newHandler());
+        }
+        channel.pipeline().addLast(new TlsDetector(connection, options), connection);
     }
 
     /** Returns the bound address, with the actual port. */

@@ -23,6 +23,7 @@ import io.waystation.webapp.ui.Panel;
 import io.waystation.webapp.ui.RowActions;
 import io.waystation.webapp.ui.Rows;
 import io.waystation.webapp.ui.Status;
+import io.waystation.webapp.ui.lifecycle.balancer.BalancerDialog;
 import io.waystation.webapp.ui.lifecycle.topology.TopologyForms;
 
 import java.util.List;
@@ -68,6 +69,7 @@ public final class BrokerGroupsView extends LiveView<BrokerGroupsView.Data> {
         offerRowActions();
         addToBar(button("storage", () -> Links.open(Links.STORAGE)));
         if (CurrentUser.operatorOrNull() != null && !operator().setup().isStandalone()) {
+            addToBar(BalancerDialog.button(this));
             action(
                             GroupLifecycle.CREATE_BROKER_GROUP,
                             "create-broker-group",
