@@ -77,7 +77,8 @@ capabilities: {drop: [ALL]}
 {{- $server := printf "resolvers pods on-marked-down shutdown-sessions init-addr libc,none%s" (ternary " send-proxy-v2" "" (ne .Values.trustedProxies "")) -}}
 global
     log stdout format raw daemon notice
-    maxconn 20000
+    # A container may allow so many files that HAProxy would run out of memory.
+    fd-hard-limit 50000
 
 resolvers pods
     parse-resolv-conf

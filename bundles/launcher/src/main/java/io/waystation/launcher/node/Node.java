@@ -287,6 +287,10 @@ public final class Node {
                 LOG.info("Role {} is not part of this installation", role.label());
             }
         }
+        if (roles.contains(Role.BROKER) && !settings.roles().contains(Role.NAMESERVER)) {
+            throw new StartException(
+                    settings.source("node.roles") + ": the broker role requires the nameserver role");
+        }
         return roles;
     }
 

@@ -48,6 +48,18 @@ class SettingsTest {
         assertEquals("mine", settings.text("node.id"));
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "cluster.failureDetectionMs, waystation config set",
+        "group.g1.minInSync, waystation config set",
+        "minInSync, config set group.NAME.minInSync",
+        "TRUSTED_PROXIES, under Settings"
+    })
+    void saysWhereAKeyOfTheWholeClusterBelongs(String key, String advice) throws IOException {
+        String problem = problems(key + "=2\n", Map.of()).getFirst();
+        assertTrue(problem.contains(advice), problem);
+    }
+
     @Test
     void reportsAllErrorsWithLineNumbers() throws IOException {
         assertEquals(

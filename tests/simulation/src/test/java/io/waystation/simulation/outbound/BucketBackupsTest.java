@@ -98,6 +98,16 @@ final class BucketBackupsTest {
     }
 
     @Test
+    void aBucketThatIsNotFoundNamesTheAddressing() throws Exception {
+        schedule(Map.of());
+        bucket.refusal = _ -> "404 NoSuchBucket";
+
+        String run = backUp().toString();
+
+        assertTrue(run.contains("does not exist") && run.contains("--addressing"), run);
+    }
+
+    @Test
     void aStalledDownloadIsRepeated() throws Exception {
         schedule(Map.of());
         bucket.stallsOnce = true;

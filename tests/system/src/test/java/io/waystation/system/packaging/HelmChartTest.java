@@ -1,5 +1,6 @@
 package io.waystation.system.packaging;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -228,6 +229,7 @@ final class HelmChartTest {
                                                 "waystation receive orders" + client + " || true")
                                         .lines()
                                         .anyMatch("3"::equals));
+        assertFalse(sender.isDone(), "The sender has ended early");
         for (String node : NODES) {
             if (pods.exec(BALANCER, "curl -s http://" + node + ":10911/health/master/g1")
                     .equals("UP")) {

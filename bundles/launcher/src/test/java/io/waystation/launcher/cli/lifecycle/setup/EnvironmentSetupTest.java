@@ -117,6 +117,8 @@ final class EnvironmentSetupTest {
         Path empty = Files.writeString(home.root().resolve("secret"), "\n");
         assertRefused("CLUSTER_SECRET_FILE=" + empty, empty + " is empty");
         assertRefused("ADMIN_NAME=root", "requires admin.password");
+        assertRefused("PUBLISHED_ADDRESS=mq:10911", "requires admin.password");
+        assertRefused("CLIENT_ACCESS_KEY=shop", "require each other");
         assertRefused("BIND_ADDRESS=0.0.0.0", "needs advertised.address");
         assertEquals("{}", written());
     }

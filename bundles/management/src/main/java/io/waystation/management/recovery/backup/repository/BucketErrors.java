@@ -86,7 +86,7 @@ record BucketErrors(BackupTarget target) {
                     Text.of(
                                     "NO_BUCKET",
                                     "The bucket {0} does not exist at {1} ({2}); create it, or"
-                                            + " correct its name",
+                                            + " correct its name. If it exists, set --addressing to path or virtual",
                                     bucket,
                                     server,
                                     code)
