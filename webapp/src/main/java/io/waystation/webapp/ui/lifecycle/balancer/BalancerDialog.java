@@ -62,7 +62,7 @@ public final class BalancerDialog {
                 .extraWide()
                 .with(
                         new Div(
-                                new Span(view.getTranslation("balancer.help")),
+                                new Span(view.getTranslation("balancer.help") + " "),
                                 new HelpLink("tasks/load-balancer.md")),
                         options,
                         result)
@@ -85,11 +85,14 @@ public final class BalancerDialog {
         Pre file = new Pre(plan.haproxy());
         file.setId("haproxy");
         file.setWidthFull();
+        Anchor publish = new Anchor(Links.GROUP_SETTINGS, view.getTranslation("balancer.publish"));
+        // Loading the page also closes this dialog.
+        publish.setRouterIgnore(true);
         HorizontalLayout actions =
                 new HorizontalLayout(
                         new CopyButton(file),
                         TextDownload.link("haproxy-file", "haproxy.cfg", plan.haproxy()),
-                        new Anchor(Links.GROUP_SETTINGS, view.getTranslation("balancer.publish")));
+                        publish);
         actions.setAlignItems(Alignment.BASELINE);
         result.add(listeners(plan), notes, actions, file);
     }
