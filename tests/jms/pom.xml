@@ -14,6 +14,7 @@
   <description>The JMS specification, failover and the packaged jars, on real nodes; never shipped</description>
   <properties>
     <reference.artemis.version>2.57.0</reference.artemis.version>
+    <camel.version>4.22.3</camel.version>
   </properties>
   <dependencies>
     <dependency>
@@ -83,6 +84,18 @@
       <groupId>org.apache.artemis</groupId>
       <artifactId>artemis-jms-server</artifactId>
       <version>${reference.artemis.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.camel</groupId>
+      <artifactId>camel-jms</artifactId>
+      <version>${camel.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.camel</groupId>
+      <artifactId>camel-core</artifactId>
+      <version>${camel.version}</version>
       <scope>test</scope>
     </dependency>
     <!-- For PackagedJarsTest. It comes last, so that the 2.0 API hides it from the other tests. -->

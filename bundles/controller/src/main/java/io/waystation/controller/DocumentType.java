@@ -41,7 +41,7 @@ public enum DocumentType {
     PLUGIN_CATALOG("plugin-catalog.0", Scope.SITE, Secrecy.PLAIN, 512_000),
     OPTIONAL_PLUGIN("optional-plugin.", Scope.OPERATION, Secrecy.PLAIN, 100, 1),
     MIGRATION("migration", Scope.OPERATION, Secrecy.SECRET, 512_000),
-    BRIDGES("bridges", Scope.OPERATION, Secrecy.SECRET, 256_000),
+    BRIDGES("bridges", Scope.INSTALLATION, Secrecy.SECRET, 256_000),
     ENCRYPTION_STATE("secrets.", Scope.SITE, Secrecy.PLAIN, 1_000, 16),
 
     KEY_VERSIONS("dr-version.keys.", Scope.OPERATION, Secrecy.SECRET, 1_500_000, 2_560),

@@ -71,11 +71,24 @@ public final class Bridges {
                         destination,
                         remoteDestination.isEmpty() ? destination : remoteDestination,
                         false,
-                        0);
+                        0,
+                        false);
         context.change(
                 CHANGE_BRIDGE,
                 new Change(name, "", bridge.toString()),
                 () -> Definitions.change(store, all -> all.withNew(bridge)));
+        return cluster.settled(name);
+    }
+
+    @Endpoint(
+            route = "POST /bridges/{name}/start",
+            action = "CHANGE_BRIDGE",
+            summary = "Starts a bridge that a restore or a promotion has stopped")
+    public BridgeStatus start(String name) {
+        context.change(
+                CHANGE_BRIDGE,
+                new Change(name, "", "started"),
+                () -> Definitions.change(store, all -> all.withStarted(name)));
         return cluster.settled(name);
     }
 
@@ -107,8 +120,7 @@ public final class Bridges {
             route = "DELETE /bridges/{name}",
             action = "CHANGE_BRIDGE",
             summary =
-                    "Deletes a bridge; with force, also if that discards its subscription's"
-                            + " messages or replies")
+                    "Deletes a bridge; with force, also if it has messages or replies" + " to move")
     public void delete(String name, @Default("false") boolean force) {
         context.change(
                 CHANGE_BRIDGE,

@@ -124,13 +124,22 @@ public final class RemoteBrokers {
                 new Change(name, "", file + " SHA-256 " + Sha256.hex(content)),
                 () -> {
                     store.refresh();
-                    RemoteBroker unusedIfKnown = Definitions.in(store).broker(name);
+                    RemoteBroker broker = Definitions.in(store).broker(name);
                     RemoteBroker.requireFileName(file);
                     if (content.length == 0 || (VendorClient.isJar(file) && !isArchive(content))) {
                         throw Reason.INVALID.because(
                                 "BRIDGE_FILE_DAMAGED",
                                 "{0} is empty, incomplete or not a jar. Download it from the vendor"
                                         + " again",
+                                file);
+                    }
+                    // The primary would lack any other file, and its bridges would fail.
+                    if (cluster.followsOtherSite()
+                            && !Sha256.hex(content).equals(broker.files().get(file))) {
+                        throw Reason.CONFLICT.because(
+                                "BRIDGE_FILE_NOT_AT_PRIMARY",
+                                "This site is the mirror, and the primary has no file {0} with this"
+                                        + " content. Upload it there first",
                                 file);
                     }
                     String sha256 = jars.put(content);

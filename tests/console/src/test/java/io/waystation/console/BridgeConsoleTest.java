@@ -12,6 +12,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.api.io.TempDir;
 
 import java.io.File;
 import java.nio.file.Path;
@@ -43,7 +44,7 @@ final class BridgeConsoleTest {
     @CarriesOut(
             view = "Bridges",
             value = {"SEE_BRIDGES", "CHANGE_REMOTE_BROKER", "CHANGE_BRIDGE", "CONTROL_BRIDGE"})
-    void migratesAQueueThereAndBack(TestInfo test) throws Exception {
+    void migratesAQueueThereAndBack(TestInfo test, @TempDir Path directory) throws Exception {
         Browser.assumeInstalled();
         oldBroker.setPersistent(false);
         oldBroker.setUseJmx(false);
@@ -80,6 +81,7 @@ final class BridgeConsoleTest {
             var returned = theirs.createConsumer(theirs.createQueue(QUEUE)).receive(TIMEOUT_MS);
             assertEquals("returned", ((jakarta.jms.TextMessage) returned).getText());
         }
+        restoreAndStart(directory.resolve("backup").toString());
         oldBroker.stop();
         browser.seeText("#bridge-problems", "Check that it runs");
         browser.picture("bridges-failed");
@@ -151,6 +153,19 @@ final class BridgeConsoleTest {
         browser.type("#allowedClasses", "java.io.File");
         submit();
         browser.rowAction("#bridges", "orders", "bridge-retry");
+    }
+
+    private void restoreAndStart(String backup) {
+        node.run("backup", "create", "--to", backup);
+        delete("#bridges", "back");
+        node.restart(() -> node.run("backup", "restore", backup, "--replace", "--settings"));
+        browser.go("/");
+        ConsoleNode.signIn(browser);
+        browser.go("/bridges");
+        browser.seeText("#bridge-problems", "back: A restore or a promotion has stopped");
+        browser.rowAction("#bridges", "back", "bridge-start");
+        submit();
+        browser.seeText("#bridges", "Running");
     }
 
     private void delete(String grid, String row) {

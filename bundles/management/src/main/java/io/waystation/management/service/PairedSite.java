@@ -99,7 +99,8 @@ public final class PairedSite {
                         node.get(KeyValueCache.class),
                         new MirroredSections(
                                 Optional.of(new Controller(context)).filter(_ -> isCluster),
-                                sites::current),
+                                sites::current,
+                                node.get(LocalSite.class)::sharesBridges),
                         node.get(ClusterFeatures.class),
                         node.get(LocalSite.class).audit(),
                         InstantSource.system());

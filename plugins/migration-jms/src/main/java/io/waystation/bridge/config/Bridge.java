@@ -13,6 +13,7 @@ import io.waystation.wire.jms.JmsAddress;
  * @param remoteDestination its name at the remote broker
  * @param paused whether the bridge forwards only replies
  * @param retries how often an operator has asked to retry the messages that were set aside
+ * @param stopped whether a restore or a promotion has stopped it, until an administrator starts it
  */
 public record Bridge(
         String name,
@@ -22,7 +23,8 @@ public record Bridge(
         String destination,
         String remoteDestination,
         boolean paused,
-        int retries) {
+        int retries,
+        boolean stopped) {
 
     /** The direction of a bridge, as seen from Waystation. */
     public enum Direction {
@@ -32,12 +34,46 @@ public record Bridge(
 
     public Bridge withPaused(boolean isPaused) {
         return new Bridge(
-                name, broker, direction, kind, destination, remoteDestination, isPaused, retries);
+                name,
+                broker,
+                direction,
+                kind,
+                destination,
+                remoteDestination,
+                isPaused,
+                retries,
+                stopped);
     }
 
     public Bridge withRetry() {
         return new Bridge(
-                name, broker, direction, kind, destination, remoteDestination, paused, retries + 1);
+                name,
+                broker,
+                direction,
+                kind,
+                destination,
+                remoteDestination,
+                paused,
+                retries + 1,
+                stopped);
+    }
+
+    public Bridge started() {
+        return new Bridge(
+                name,
+                broker,
+                direction,
+                kind,
+                destination,
+                remoteDestination,
+                paused,
+                retries,
+                false);
+    }
+
+    /** Returns whether both bridges move the same pair of topics, in different directions. */
+    public boolean isOppositeOf(Bridge other) {
+        return movesTopic() && source().equals(other.target()) && target().equals(other.source());
     }
 
     public boolean movesInbound() {
@@ -60,6 +96,11 @@ public record Bridge(
     /** Returns the name of the queue, on either side, for messages that cannot be moved. */
     public String asideQueue() {
         return ownQueue("aside");
+    }
+
+    /** Returns the queue that lists the messages which an inbound bridge must not return. */
+    public JmsAddress echoQueue() {
+        return JmsAddress.queue(ownQueue("echoes"));
     }
 
     /** Returns the name of one of the queues that the bridge needs for itself. */

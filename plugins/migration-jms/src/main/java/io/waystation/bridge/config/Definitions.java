@@ -80,10 +80,25 @@ public record Definitions(List<RemoteBroker> brokers, List<Bridge> bridges) {
                                         "BRIDGE_UNKNOWN", "Bridge {0} does not exist", name));
     }
 
+    /** Returns the inbound bridge that receives what an outbound one publishes. */
+    public Optional<Bridge> inboundOppositeOf(Bridge bridge) {
+        return bridges.stream()
+                .filter(each -> each.movesInbound() && each.isOppositeOf(bridge))
+                .findFirst();
+    }
+
+    /** Starts a stopped bridge. The backup that it came from may have omitted its broker's URL. */
+    public Definitions withStarted(String name) {
+        Bridge bridge = bridge(name);
+        broker(bridge.broker()).validate();
+        return with(bridge.started());
+    }
+
     /** Adds or replaces a broker. */
     public Definitions with(RemoteBroker broker) {
         broker.validate();
-        return new Definitions(plus(brokersExcept(broker.name()), broker, BROKERS_MAX), bridges);
+        int max = Math.max(BROKERS_MAX, brokers.size());
+        return new Definitions(plus(brokersExcept(broker.name()), broker, max), bridges);
     }
 
     /** Adds or replaces a bridge. */
@@ -92,7 +107,9 @@ public record Definitions(List<RemoteBroker> brokers, List<Bridge> bridges) {
         RemoteBroker unusedIfKnown = broker(bridge.broker());
         Definitions others = withoutBridge(bridge.name());
         others.requireRoomFor(bridge);
-        return new Definitions(brokers, plus(others.bridges, bridge, BRIDGES_MAX));
+        // A restore or the other site can have exceeded the limit, which must prevent no change.
+        int max = Math.max(BRIDGES_MAX, bridges.size());
+        return new Definitions(brokers, plus(others.bridges, bridge, max));
     }
 
     public Definitions withNew(Bridge bridge) {
@@ -127,7 +144,8 @@ public record Definitions(List<RemoteBroker> brokers, List<Bridge> bridges) {
 
     private void requireRoomFor(Bridge added) {
         // A paused bridge of a topic still collects messages in its subscription.
-        Predicate<Bridge> isActive = each -> each.movesTopic() || !each.paused();
+        Predicate<Bridge> isActive =
+                each -> !each.stopped() && (each.movesTopic() || !each.paused());
         if (!isActive.test(added)) {
             return;
         }
@@ -159,8 +177,7 @@ public record Definitions(List<RemoteBroker> brokers, List<Bridge> bridges) {
 
     /** The opposite bridges of a topic recognize each other's messages, and do not return them. */
     private static boolean feeds(Bridge first, Bridge next) {
-        return first.target().equals(next.source())
-                && !(first.movesTopic() && next.target().equals(first.source()));
+        return first.target().equals(next.source()) && !first.isOppositeOf(next);
     }
 
     private static <T> List<T> plus(List<T> others, T added, int max) {

@@ -145,12 +145,19 @@ public final class HomeLink implements AutoCloseable {
     }
 
     public void grant(long consumer, int messages, long bytes) {
-        post(
-                JmsOperation.FLOW,
-                new JmsFields()
-                        .with(JmsField.CONSUMER, consumer)
-                        .with(JmsField.COUNT, messages)
-                        .with(JmsField.BYTES, bytes));
+        post(JmsOperation.FLOW, credit(consumer, messages, bytes));
+    }
+
+    /** Delivers what a consumer can get now, within the given limits, and returns after that. */
+    public void drain(long consumer, int messages, long bytes) {
+        call(JmsOperation.FLOW, credit(consumer, messages, bytes).with(JmsField.DRAIN, true));
+    }
+
+    private static JmsFields credit(long consumer, int messages, long bytes) {
+        return new JmsFields()
+                .with(JmsField.CONSUMER, consumer)
+                .with(JmsField.COUNT, messages)
+                .with(JmsField.BYTES, bytes);
     }
 
     /** Returns the envelope of a delivery, with its whole body. */

@@ -25,7 +25,11 @@ public record StateRecord(String id, String type, List<String> values) {
     }
 
     static StateRecord decode(byte[] encoded) {
-        JmsFields envelope = JmsFields.decode(encoded);
+        return in(JmsFields.decode(encoded));
+    }
+
+    /** Returns the record in a message. Its type is empty if the message is something else. */
+    public static StateRecord in(JmsFields envelope) {
         String id = envelope.get(JmsField.MESSAGE_ID, "");
         if (envelope.get(JmsField.BODY_TYPE, JmsBodyType.NONE) != JmsBodyType.STREAM) {
             return new StateRecord(id, "", List.of());
@@ -39,12 +43,16 @@ public record StateRecord(String id, String type, List<String> values) {
     }
 
     byte[] encode(JmsAddress queue) {
+        return envelope(queue).encode();
+    }
+
+    /** Returns the message that stores this record in a queue. */
+    public JmsFields envelope(JmsAddress queue) {
         return new JmsFields()
                 .with(JmsField.DESTINATION, queue)
                 .with(JmsField.MESSAGE_ID, id)
                 .with(JmsField.TYPE, type)
                 .with(JmsField.BODY_TYPE, JmsBodyType.STREAM)
-                .with(JmsField.BODY, JmsValues.encodeList(new ArrayList<@Nullable Object>(values)))
-                .encode();
+                .with(JmsField.BODY, JmsValues.encodeList(new ArrayList<@Nullable Object>(values)));
     }
 }

@@ -51,7 +51,7 @@ public final class BridgeMonitor implements AutoCloseable {
                     source.get().stream()
                             .filter(
                                     each ->
-                                            each.state() != State.STANDBY
+                                            !isReadyOnStandby(each)
                                                     && (each.node().isEmpty()
                                                             || each.node().equals(self)))
                             .toList();
@@ -70,7 +70,7 @@ public final class BridgeMonitor implements AutoCloseable {
                 if (nowNs - sinceNs >= GRACE_NS) {
                     raised.add(
                             new ReplicaAlarm(
-                                    "BRIDGE_DOWN",
+                                    isWaiting(status) ? "BRIDGE_NOT_READY" : "BRIDGE_DOWN",
                                     name,
                                     0,
                                     "Bridge %s is %s. %s"
@@ -124,7 +124,10 @@ public final class BridgeMonitor implements AutoCloseable {
             @Override
             public List<PluginMetric> metrics() {
                 return statuses.stream()
-                        .filter(each -> value.applyAsLong(each) >= 0)
+                        .filter(
+                                each ->
+                                        each.state() != State.STANDBY
+                                                && value.applyAsLong(each) >= 0)
                         .map(
                                 each ->
                                         new PluginMetric(
@@ -135,6 +138,14 @@ public final class BridgeMonitor implements AutoCloseable {
                         .toList();
             }
         };
+    }
+
+    private static boolean isReadyOnStandby(BridgeStatus status) {
+        return status.state() == State.STANDBY && status.problem().isEmpty();
+    }
+
+    private static boolean isWaiting(BridgeStatus status) {
+        return status.state() == State.STANDBY || status.state() == State.STOPPED;
     }
 
     private static boolean isUp(BridgeStatus status) {

@@ -12,6 +12,7 @@ import io.waystation.bridge.vendor.VendorErrors;
 import io.waystation.management.ManagementException;
 import io.waystation.spi.text.Text;
 import io.waystation.wire.WireException;
+import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsFields;
 import io.waystation.wire.jms.JmsOperation;
 
@@ -41,8 +42,16 @@ final class BridgeRunner {
     private static final long RETRY_MS_MIN = 500;
     private static final long RETRY_MS_MAX = 5_000;
 
-    /** Everything whose change restarts a bridge. */
-    record Assignment(Bridge bridge, RemoteBroker broker, HomeMaster.Location master) {}
+    /**
+     * Everything whose change restarts a bridge.
+     *
+     * @param echoes the echo queue of the inbound bridge that receives what this one publishes
+     */
+    record Assignment(
+            Bridge bridge,
+            @Nullable JmsAddress echoes,
+            RemoteBroker broker,
+            HomeMaster.Location master) {}
 
     final Assignment assignment;
 
@@ -165,7 +174,7 @@ final class BridgeRunner {
         backlog = -1;
         try (HomeLink opened = home.connect(assignment.master, bridge)) {
             link = opened;
-            HomeSide side = new HomeSide(bridge, opened);
+            HomeSide side = new HomeSide(bridge, assignment.echoes, opened);
             side.prepare();
             measure(side);
             VendorClient client = clients.of(assignment.broker);
@@ -210,6 +219,8 @@ final class BridgeRunner {
     private void measure(HomeSide side) {
         backlog = bridge.movesInbound() ? -1 : side.backlog();
         setAside = side.setAside();
+        // It remembers an empty destination, which a later deletion may never find.
+        long unused = side.possibleRequests();
     }
 
     private void close(Connection remote) throws InterruptedException {

@@ -36,7 +36,9 @@ public record BridgeStatus(
         /** This site is the mirror. */
         STANDBY,
         /** The master of the JMS home group does not report on it. */
-        UNKNOWN
+        UNKNOWN,
+        /** It came with a copy of another cluster's data, and waits for an administrator. */
+        STOPPED
     }
 
     static BridgeStatus unmeasured(Bridge bridge, State state, Text problem) {

@@ -4,13 +4,17 @@ import io.waystation.bridge.config.Bridge;
 import io.waystation.bridge.config.Definitions;
 import io.waystation.bridge.run.BridgeStatus.State;
 import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.core.feature.NodeServices;
 import io.waystation.management.core.rpc.NodeCall;
 import io.waystation.management.core.rpc.NodeCalls;
+import io.waystation.management.core.state.BridgeOutline;
 import io.waystation.management.core.state.KeyValueCache;
 import io.waystation.spi.text.Text;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -30,6 +34,12 @@ public final class ClusterBridges {
             new NodeCall<>("bridge.delete", Deletion.class, String.class, Duration.ofSeconds(50));
     private static final long SETTLE_NS_MAX = TimeUnit.SECONDS.toNanos(25);
     private static final long POLL_MS = 100;
+    private static final Text STOPPED =
+            Text.of(
+                    "BRIDGE_STOPPED",
+                    "A restore or a promotion has stopped the bridge, so that a copy takes no"
+                        + " messages from production. If this cluster is to take them, check the"
+                        + " remote broker's URL, password and files, and start the bridge");
 
     record Statuses(List<BridgeStatus> list) {}
 
@@ -62,12 +72,39 @@ public final class ClusterBridges {
 
     /** Returns the state of every bridge. */
     public List<BridgeStatus> statuses() {
-        List<Bridge> bridges = Definitions.in(store).bridges();
-        if (bridges.isEmpty() || home.isAtOtherSite()) {
-            return bridges.stream()
-                    .map(each -> BridgeStatus.unmeasured(each, State.STANDBY, Text.EMPTY))
-                    .toList();
-        }
+        Definitions all = Definitions.in(store);
+        List<Bridge> started = all.bridges().stream().filter(each -> !each.stopped()).toList();
+        List<BridgeStatus> statuses =
+                new ArrayList<>(
+                        started.isEmpty() || home.isAtOtherSite()
+                                ? started.stream().map(each -> standby(each, all)).toList()
+                                : reportedByMaster(started));
+        all.bridges().stream()
+                .filter(Bridge::stopped)
+                .forEach(
+                        each ->
+                                statuses.add(
+                                        BridgeStatus.unmeasured(each, State.STOPPED, STOPPED)));
+        statuses.sort(Comparator.comparing(each -> each.bridge().name()));
+        return statuses;
+    }
+
+    private BridgeStatus standby(Bridge bridge, Definitions all) {
+        List<String> missing =
+                all.findBroker(bridge.broker()).map(local::missingFiles).orElse(List.of());
+        Text problem =
+                missing.isEmpty()
+                        ? Text.EMPTY
+                        : Text.of(
+                                "BRIDGE_FILES_NOT_HERE",
+                                "This site lacks files of {0}, so the bridge could not continue"
+                                        + " after a failover. Upload them here too: {1}",
+                                bridge.broker(),
+                                String.join(", ", missing));
+        return BridgeStatus.unmeasured(bridge, State.STANDBY, problem);
+    }
+
+    private List<BridgeStatus> reportedByMaster(List<Bridge> bridges) {
         try {
             Map<Bridge, BridgeStatus> reported =
                     calls.call(home.find().node(), STATUS, "").list.stream()
@@ -127,11 +164,23 @@ public final class ClusterBridges {
                 : calls.call(home.find().node(), TEST, broker);
     }
 
+    /** Returns whether this site is the mirror, and its changes reach the primary's bridges. */
+    public boolean followsOtherSite() {
+        return home.isAtOtherSite() && BridgeOutline.areMirrored(store.current());
+    }
+
     /**
-     * Deletes a bridge. At a mirror it deletes only the definition, because the state is the
-     * primary's.
+     * Deletes a bridge. A mirror that has definitions of its own deletes only that, because the
+     * state is the primary's.
      */
     public void delete(String name, boolean force) {
+        if (followsOtherSite()) {
+            throw Reason.CONFLICT.because(
+                    "BRIDGE_DELETE_AT_PRIMARY",
+                    "This site is the mirror. Delete bridge {0} at the primary, which checks that"
+                            + " it has finished",
+                    Definitions.in(store).bridge(name).name());
+        }
         if (home.isAtOtherSite()) {
             Definitions.change(store, all -> all.withoutBridge(all.bridge(name).name()));
         } else {

@@ -11,21 +11,23 @@ import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Rejection;
 import io.waystation.management.core.state.KeyValueCache;
 import io.waystation.spi.env.BackgroundExecutor;
+import io.waystation.spi.text.Text;
 import io.waystation.wire.WireException;
+import io.waystation.wire.jms.JmsAddress;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import javax.jms.Connection;
 import javax.jms.JMSException;
@@ -39,6 +41,7 @@ import javax.jms.Session;
 public final class LocalBridges implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LocalBridges.class);
     private static final int TASKS_MAX = 16;
+    private static final long EMPTY_AFTER_MS = 1_000;
 
     private final String self;
     private final KeyValueCache store;
@@ -107,36 +110,49 @@ public final class LocalBridges implements AutoCloseable {
      * Reads the definitions under the lock, so that it never starts a bridge that was just deleted.
      */
     private synchronized void startMissing(HomeMaster.@Nullable Location master) {
-        assignments(master)
-                .forEach(
-                        (name, assignment) -> {
-                            if (!isClosed
-                                    && !deleting.contains(name)
-                                    && !runners.containsKey(name)) {
-                                runners.put(
-                                        name,
-                                        new BridgeRunner(
-                                                assignment,
-                                                home,
-                                                clients,
-                                                moved.computeIfAbsent(
-                                                        name, _ -> new AtomicLong())));
-                            }
-                        });
+        Map<String, Assignment> desired = assignments(master);
+        for (Assignment assignment : desired.values()) {
+            String name = assignment.bridge().name();
+            if (!isClosed
+                    && !deleting.contains(name)
+                    && !runners.containsKey(name)
+                    && oppositesOf(assignment.bridge())
+                            .allMatch(each -> desired.containsValue(each.assignment))) {
+                AtomicLong count = moved.computeIfAbsent(name, _ -> new AtomicLong());
+                runners.put(name, new BridgeRunner(assignment, home, clients, count));
+            }
+        }
+    }
+
+    /** An outbound bridge must announce its messages for as long as its opposite receives them. */
+    private Stream<BridgeRunner> oppositesOf(Bridge inbound) {
+        return runners.values().stream()
+                .filter(
+                        each ->
+                                inbound.movesInbound()
+                                        && inbound.isOppositeOf(each.assignment.bridge()));
     }
 
     private Map<String, Assignment> assignments(HomeMaster.@Nullable Location master) {
         if (master == null || !master.node().equals(self)) {
             return Map.of();
         }
-        Definitions definitions = Definitions.in(store);
-        return definitions.bridges().stream()
-                .collect(
-                        Collectors.toMap(
-                                Bridge::name,
-                                each ->
-                                        new Assignment(
-                                                each, definitions.broker(each.broker()), master)));
+        Definitions all = Definitions.in(store);
+        Map<String, Assignment> assignments = new HashMap<>();
+        for (Bridge bridge : all.bridges()) {
+            if (!bridge.stopped()) {
+                Bridge opposite = all.inboundOppositeOf(bridge).orElse(null);
+                JmsAddress echoes = opposite == null ? null : opposite.echoQueue();
+                assignments.put(
+                        bridge.name(),
+                        new Assignment(bridge, echoes, all.broker(bridge.broker()), master));
+            }
+        }
+        return assignments;
+    }
+
+    List<String> missingFiles(RemoteBroker broker) {
+        return clients.missingFiles(broker);
     }
 
     /**
@@ -198,11 +214,13 @@ public final class LocalBridges implements AutoCloseable {
     private void dismantle(Bridge bridge, RemoteBroker broker, boolean isForced)
             throws InterruptedException {
         try (HomeLink link = home.connect(home.find(), bridge)) {
-            HomeSide side = new HomeSide(bridge, link);
-            if (!isForced && side.unfinished() > 0) {
-                throw unfinished(bridge);
+            HomeSide side = new HomeSide(bridge, null, link);
+            List<Text> obstacles = isForced ? List.of() : side.deletionObstacles();
+            if (!obstacles.isEmpty()) {
+                throw new ManagementException(Reason.CONFLICT, Text.join(". ", obstacles));
             }
-            if (bridge.movesTopic() && bridge.movesInbound()) {
+            // The subscription of a stopped bridge may be in use by the original cluster.
+            if (bridge.movesTopic() && bridge.movesInbound() && !bridge.stopped()) {
                 try {
                     clients.call(broker, connection -> unsubscribe(connection, bridge, isForced));
                 } catch (ManagementException e) {
@@ -219,6 +237,9 @@ public final class LocalBridges implements AutoCloseable {
             // In this order, because a bridge that ran again without its state could repeat
             // messages.
             Definitions.change(store, all -> all.withoutBridge(bridge.name()));
+            for (BridgeRunner opposite : oppositesOf(bridge).toList()) {
+                opposite.stopAndWait();
+            }
             side.delete();
         }
     }
@@ -231,20 +252,27 @@ public final class LocalBridges implements AutoCloseable {
             MessageConsumer subscriber =
                     session.createDurableSubscriber(
                             session.createTopic(bridge.remoteDestination()), bridge.clientId());
-            if (!isForced && subscriber.receive(TimeUnit.SECONDS.toMillis(1)) != null) {
-                throw unfinished(bridge);
+            if (!isForced && hasMessage(subscriber, connection)) {
+                throw new ManagementException(Reason.CONFLICT, HomeSide.unfinished(bridge));
             }
         }
         connection.createSession(false, Session.AUTO_ACKNOWLEDGE).unsubscribe(bridge.clientId());
         return "";
     }
 
-    private static ManagementException unfinished(Bridge bridge) {
-        return Reason.CONFLICT.because(
-                "BRIDGE_UNFINISHED",
-                "Bridge {0} has messages in its subscription, or awaits replies. Let it finish, or"
-                        + " force the deletion to discard them",
-                bridge.name());
+    /**
+     * JMS cannot measure a subscription, and a timeout alone may mean a slow network. The response
+     * to a later request arrives behind any message that is on its way.
+     */
+    private static boolean hasMessage(MessageConsumer subscriber, Connection connection)
+            throws JMSException {
+        if (subscriber.receive(EMPTY_AFTER_MS) != null) {
+            return true;
+        }
+        try (Session session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE)) {
+            session.createProducer(null).close();
+        }
+        return subscriber.receive(EMPTY_AFTER_MS) != null || subscriber.receiveNoWait() != null;
     }
 
     @Override

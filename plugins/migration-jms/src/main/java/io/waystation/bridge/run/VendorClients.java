@@ -15,6 +15,7 @@ import org.slf4j.LoggerFactory;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -72,6 +73,13 @@ public final class VendorClients {
                         "Failed to copy a file of a remote broker; will retry: {}", e.getMessage());
             }
         }
+    }
+
+    /** Returns the names of a broker's files of which this node has no verified copy yet. */
+    List<String> missingFiles(RemoteBroker broker) {
+        return broker.files().keySet().stream()
+                .filter(name -> !copied.contains(broker.files().get(name)))
+                .toList();
     }
 
     /** Unloads the clients of all other brokers. The garbage collector closes their jars. */

@@ -4,27 +4,59 @@ import io.waystation.bridge.config.Bridge;
 import io.waystation.bridge.home.HomeDestinations;
 import io.waystation.bridge.home.HomeLink;
 import io.waystation.bridge.home.StateQueue;
+import io.waystation.bridge.home.StateRecord;
+import io.waystation.spi.text.Text;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsField;
 import io.waystation.wire.jms.JmsFields;
 
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+
 /** What a bridge keeps in Waystation: its state, its queues and its subscription. Thread-safe. */
 public final class HomeSide {
+    /** The type of the record which says that every waiting request is in {@link #owed}. */
+    private static final String ALL_KNOWN = "requests-known";
+
     final Bridge bridge;
     final HomeLink link;
     final StateQueue state;
     final ReturnAddresses returnAddresses;
+    final OwedReplies owed;
     final JmsAddress aside;
+    final @Nullable JmsAddress echoes;
 
     private final HomeDestinations destinations;
 
-    /** Loads the state. */
-    public HomeSide(Bridge bridge, HomeLink link) throws InterruptedException {
+    /** The id of the record of the type {@link #ALL_KNOWN}; null while there is none. */
+    private final AtomicReference<@Nullable String> allKnown = new AtomicReference<>();
+
+    /**
+     * Loads the state.
+     *
+     * @param echoes the echo queue of the inbound bridge that receives what this one publishes
+     */
+    public HomeSide(Bridge bridge, @Nullable JmsAddress echoes, HomeLink link)
+            throws InterruptedException {
         this.bridge = bridge;
+        this.echoes = echoes;
         this.link = link;
         destinations = new HomeDestinations(link);
         state = new StateQueue(link, bridge.ownQueue("state"));
+        state.inherited(ALL_KNOWN).forEach(each -> replaceAllKnown(each.id()));
+        if (bridge.movesInbound() && state.inherited(ReturnAddresses.TYPE).isEmpty()) {
+            // A bridge without a key has moved no request.
+            storeAllKnown();
+        }
         returnAddresses = ReturnAddresses.load(state);
+        owed =
+                new OwedReplies(
+                        state.inherited(OwedReplies.TYPE),
+                        state::delete,
+                        () -> replaceAllKnown(null));
         aside = JmsAddress.queue(bridge.asideQueue());
     }
 
@@ -35,6 +67,40 @@ public final class HomeSide {
         destinations.ensureOwn(returnAddresses.queue());
         if (subscribes()) {
             link.consume(sourceConsumer(), _ -> {});
+        } else if (bridge.movesTopic()) {
+            destinations.ensureOwn(bridge.echoQueue());
+        }
+        if (echoes != null) {
+            destinations.ensureOwn(echoes);
+        }
+    }
+
+    /**
+     * Returns the number of messages in the destination that may be requests without a record:
+     * those that release 1.0.0 has moved, or that the limit has displaced. Once the destination has
+     * been empty, there are none.
+     */
+    public long possibleRequests() {
+        if (!bridge.movesInbound() || allKnown.get() != null) {
+            return 0;
+        }
+        long depth = destinations.depth(bridge.localAddress());
+        if (depth == 0) {
+            storeAllKnown();
+        }
+        return depth;
+    }
+
+    private void storeAllKnown() {
+        StateRecord known = StateRecord.of(ALL_KNOWN, List.of());
+        state.store(List.of(known));
+        replaceAllKnown(known.id());
+    }
+
+    private void replaceAllKnown(@Nullable String id) {
+        String former = allKnown.getAndSet(id);
+        if (former != null) {
+            state.delete(former);
         }
     }
 
@@ -49,14 +115,59 @@ public final class HomeSide {
         return destinations.depth(aside);
     }
 
-    /**
-     * Returns the number of messages that {@link #delete} would discard, and of the replies that
-     * are due.
-     */
-    public long unfinished() {
-        return destinations.depth(returnAddresses.queue())
-                + (subscribes() ? backlog() : 0)
-                + state.inherited(OpenRequests.TYPE).size();
+    /** Returns all that a deletion would discard or leave unfinished in Waystation. */
+    public List<Text> deletionObstacles() {
+        List<Text> obstacles = new ArrayList<>();
+        if (destinations.depth(returnAddresses.queue()) > 0
+                || (subscribes() && backlog() > 0)
+                || !state.inherited(OpenRequests.TYPE).isEmpty()) {
+            obstacles.add(unfinished(bridge));
+        }
+        long unanswered = owed.count(System.currentTimeMillis());
+        if (unanswered > 0) {
+            obstacles.add(
+                    Text.of(
+                            "BRIDGE_UNANSWERED",
+                            "Bridge {0} has moved requests to {1} that are not answered yet ({2})."
+                                + " Wait for the replies, or force the deletion to make them fail",
+                            bridge.name(),
+                            bridge.destination(),
+                            unanswered));
+        }
+        long possible = possibleRequests();
+        if (possible > 0) {
+            obstacles.add(
+                    Text.of(
+                            "BRIDGE_POSSIBLE_REQUESTS",
+                            "The messages in {1} ({2}) may include requests whose replies need"
+                                    + " bridge {0}. Wait until they are consumed, or force the"
+                                    + " deletion",
+                            bridge.name(),
+                            bridge.destination(),
+                            possible));
+        }
+        long unmoved = setAside();
+        if (unmoved > 0) {
+            obstacles.add(
+                    Text.of(
+                            "BRIDGE_HAS_SET_ASIDE",
+                            "Bridge {0} has not moved the messages that it has set aside ({1})."
+                                + " Retry them, purge the queue {2}, or force the deletion to leave"
+                                + " them where they are",
+                            bridge.name(),
+                            unmoved,
+                            bridge.asideQueue()));
+        }
+        return obstacles;
+    }
+
+    /** Returns the obstacle of a bridge whose deletion would discard messages. */
+    public static Text unfinished(Bridge bridge) {
+        return Text.of(
+                "BRIDGE_UNFINISHED",
+                "Bridge {0} has messages in its subscription, or awaits replies. Let it finish, or"
+                        + " force the deletion to discard them",
+                bridge.name());
     }
 
     /** Deletes everything but the bridged destination, and an aside queue that holds messages. */
@@ -68,6 +179,7 @@ public final class HomeSide {
         if (setAside() == 0) {
             destinations.delete(aside);
         }
+        destinations.delete(bridge.echoQueue());
         destinations.delete(returnAddresses.queue());
         destinations.delete(state.address());
     }

@@ -1,6 +1,7 @@
 package io.waystation.bridge.transfer;
 
 import io.waystation.bridge.home.StateRecord;
+import io.waystation.bridge.vendor.MessageConversion;
 import io.waystation.bridge.vendor.VendorErrors;
 import io.waystation.spi.text.Text;
 import io.waystation.wire.WireException;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -57,11 +59,13 @@ final class InboundLane extends Lane {
     private final JmsAddress target;
     private final int slot;
     private final RemoteAside aside = new RemoteAside(this);
+    private final @Nullable Echoes echoes;
 
     // The current batch.
     private final List<Item> items = new ArrayList<>();
-    private final Set<String> received = new HashSet<>();
-    private final List<String> stored = new ArrayList<>();
+    private final Map<Receipts.Key, Integer> deliveryCounts = new HashMap<>();
+    private final List<Receipts.Key> claimed = new ArrayList<>();
+    private final List<Receipts.Key> stored = new ArrayList<>();
     private final List<String> left = new ArrayList<>();
     private final Set<OpenRequests.Request> answered = new HashSet<>();
     private @Nullable StateRecord receipt;
@@ -75,9 +79,14 @@ final class InboundLane extends Lane {
      *
      * @param key its entry in the receipt; null if its producer has disabled message ids
      * @param encoded null if the body needs an upload
+     * @param companions the state records to store with it
      */
     @SuppressWarnings("ArrayRecordComponent")
-    private record Item(@Nullable String key, JmsFields envelope, byte @Nullable [] encoded) {}
+    private record Item(
+            Receipts.@Nullable Key key,
+            JmsFields envelope,
+            byte @Nullable [] encoded,
+            List<byte[]> companions) {}
 
     /** Creates a lane. The slot matters only for replies. */
     InboundLane(
@@ -86,6 +95,10 @@ final class InboundLane extends Lane {
         this.consumer = consumer;
         this.slot = slot;
         target = bridge.localAddress();
+        echoes =
+                movesTopic() && source == Source.DESTINATION
+                        ? new Echoes(transfer.home, bridge.echoQueue())
+                        : null;
     }
 
     /** Returns the number of messages that are received but not stored. Thread-safe. */
@@ -105,10 +118,7 @@ final class InboundLane extends Lane {
             fullBatch = 0;
             return;
         }
-        // A redelivered message is committed alone, so that no later one rolls it back again.
-        if (!transfer.receipts.isStored(String.valueOf(first.getJMSMessageID()))) {
-            fullBatch = collect(first);
-        }
+        fullBatch = collect(first);
         storeAll();
         if (!left.isEmpty()) {
             // A commit would consume them. The receipt covers the rest of the batch.
@@ -119,8 +129,13 @@ final class InboundLane extends Lane {
         }
         session.commit();
         replaceReceipt(null);
+        transfer.receipts.settle(claimed);
+        if (echoes != null) {
+            echoes.settle();
+        }
         answered.forEach(transfer.requests::close);
-        Stream.of(received, stored, answered).forEach(Collection::clear);
+        Stream.of(claimed, stored, answered).forEach(Collection::clear);
+        deliveryCounts.clear();
         bytes = 0;
     }
 
@@ -130,6 +145,10 @@ final class InboundLane extends Lane {
         Message message = first;
         for (int count = 1; message != null; count++) {
             take(message);
+            // A stored message is committed alone, so that no later one rolls it back again.
+            if (count == 1 && !claimed.isEmpty()) {
+                break;
+            }
             if (count == BATCH_MESSAGES_MAX || bytes >= BATCH_BYTES) {
                 return count;
             }
@@ -144,35 +163,54 @@ final class InboundLane extends Lane {
 
     private void take(Message message) throws JMSException, InterruptedException {
         String id = message.getJMSMessageID();
-        // A client that reconnects by itself can deliver a message twice in one transaction.
-        if (id != null && (transfer.receipts.isStored(id) || !received.add(id))) {
-            return;
-        }
-        if (movesTopic()
-                && Marks.crossing(bridge, false).equals(message.getStringProperty(Marks.CROSSED))) {
+        if (id != null && isEcho(id, message)) {
             return;
         }
         try {
-            add(id, convert(message));
+            JmsFields envelope = transfer.conversion.toEnvelope(message);
+            Receipts.Key key = id == null ? null : Receipts.Key.of(id, envelope);
+            if (key == null || !(isRepeatedInBatch(key, message) || isStored(key))) {
+                add(key, route(envelope, message.getJMSReplyTo()));
+            }
         } catch (JMSException | RuntimeException e) {
             setAside(message, VendorErrors.summary(e));
         }
     }
 
-    private JmsFields convert(Message message) throws JMSException {
-        JmsFields envelope = transfer.conversion.toEnvelope(message);
+    private boolean isEcho(String id, Message message) throws JMSException {
+        return echoes != null
+                && Marks.crossing(bridge, false).equals(message.getObjectProperty(Marks.CROSSED))
+                && message.getObjectProperty(Marks.CROSSED_AT) instanceof Long crossedMs
+                && echoes.recognizes(id, crossedMs);
+    }
+
+    /**
+     * A client that reconnects by itself can deliver a message twice in one transaction. Only a
+     * higher delivery count distinguishes that from a second, equal message.
+     */
+    private boolean isRepeatedInBatch(Receipts.Key key, Message message) throws JMSException {
+        int count = MessageConversion.deliveryCount(message);
+        Integer before = deliveryCounts.put(key, count);
+        return before != null && count > before;
+    }
+
+    private boolean isStored(Receipts.Key key) {
+        return transfer.receipts.claim(key).map(claimed::add).isPresent();
+    }
+
+    private JmsFields route(JmsFields envelope, @Nullable Destination replyTo) throws JMSException {
         Map<String, @Nullable Object> properties = Marks.properties(envelope);
-        Destination replyTo = message.getJMSReplyTo();
         if (replyTo != null) {
             envelope.with(JmsField.REPLY_TO, transfer.returnAddresses.aliasOf(replyTo));
         }
-        if (movesTopic()) {
-            properties.put(Marks.CROSSED, Marks.crossing(bridge, true));
-        }
         if (source == Source.ASIDE) {
             Marks.restore(envelope);
+            Marks.restoreDuplicateId(properties);
             envelope.with(JmsField.MESSAGE_ID, (String) properties.remove(Marks.MESSAGE_ID))
                     .with(JmsField.TIMESTAMP, (Long) properties.remove(Marks.TIMESTAMP));
+        }
+        if (movesTopic()) {
+            Marks.enter(envelope, bridge);
         }
         return movesReplies() ? routeReply(envelope) : envelope.with(JmsField.DESTINATION, target);
     }
@@ -195,7 +233,7 @@ final class InboundLane extends Lane {
         return reply.with(JmsField.DESTINATION, request.replyTo());
     }
 
-    private void add(@Nullable String key, JmsFields envelope) throws JMSException {
+    private void add(Receipts.@Nullable Key key, JmsFields envelope) throws JMSException {
         byte[] body = envelope.find(JmsField.BODY);
         int bodyBytes = body == null ? 0 : body.length;
         boolean isLarge = bodyBytes > JmsProtocol.CHUNK_BYTES_MAX;
@@ -208,8 +246,13 @@ final class InboundLane extends Lane {
                             + " bytes; the limit is "
                             + HEADER_BYTES_MAX);
         }
-        items.add(new Item(key, envelope.with(JmsField.BODY, body), isLarge ? null : encoded));
-        bytes += headerBytes + bodyBytes;
+        List<byte[]> companions =
+                envelope.has(JmsField.REPLY_TO) && !movesReplies()
+                        ? List.of(transfer.state.envelope(transfer.owed.expect(envelope)))
+                        : List.of();
+        envelope.with(JmsField.BODY, body);
+        items.add(new Item(key, envelope, isLarge ? null : encoded, companions));
+        bytes += headerBytes + bodyBytes + companions.stream().mapToInt(each -> each.length).sum();
     }
 
     /**
@@ -247,8 +290,9 @@ final class InboundLane extends Lane {
      * Its key differs from the message's, which may be moved after all if the transaction fails.
      */
     private void addNotice(String kind, @Nullable String id, JmsFields notice) throws JMSException {
-        String key = id == null ? null : kind + " " + bridge.retries() + " " + id;
-        if (key == null || !transfer.receipts.isStored(key)) {
+        Receipts.Key key =
+                id == null ? null : new Receipts.Key(kind + " " + bridge.retries() + " " + id, "");
+        if (key == null || !isStored(key)) {
             add(key, notice);
         }
     }
@@ -299,7 +343,10 @@ final class InboundLane extends Lane {
         if (movesReplies() && !address.name().equals(bridge.asideQueue())) {
             Marks.setAside(item.envelope, bridge, VendorErrors.summary(refusal), false);
             return new Item(
-                    item.key, item.envelope, item.encoded == null ? null : item.envelope.encode());
+                    item.key,
+                    item.envelope,
+                    item.encoded == null ? null : item.envelope.encode(),
+                    item.companions);
         }
         if (refusal.responseCode() == JmsError.INVALID_DESTINATION.code()) {
             throw refusal;
@@ -314,9 +361,11 @@ final class InboundLane extends Lane {
     }
 
     private void store(List<Item> part) {
-        List<String> keys = part.stream().map(Item::key).filter(Objects::nonNull).toList();
-        StateRecord next = Receipts.of(Stream.concat(stored.stream(), keys.stream()).toList());
+        List<Receipts.Key> keys = part.stream().map(Item::key).filter(Objects::nonNull).toList();
+        StateRecord next =
+                Receipts.of(Stream.of(claimed, stored, keys).flatMap(List::stream).toList());
         List<byte[]> envelopes = new ArrayList<>(List.of(transfer.state.envelope(next)));
+        part.forEach(each -> envelopes.addAll(each.companions));
         if (part.getFirst().encoded == null) {
             transfer.home.send(part.getFirst().envelope, envelopes);
         } else {

@@ -18,8 +18,22 @@ final class Marks {
     /** The original {@code JMSTimestamp}, likewise. */
     static final String TIMESTAMP = "WaystationTimestamp";
 
-    /** The pair of topics between which a message has crossed, so that it does not cross back. */
+    /**
+     * The pair of topics between which a message has crossed. It alone proves nothing, because
+     * applications copy it to their own messages.
+     */
     static final String CROSSED = "WaystationCrossed";
+
+    /** When a message of a topic left Waystation; see {@link Echoes}. */
+    static final String CROSSED_AT = "WaystationCrossedAt";
+
+    /** The id with which a message of a topic entered Waystation. A copy gets another id. */
+    private static final String CROSSED_ID = "WaystationCrossedID";
+
+    /** Artemis refuses a message if it has seen the value before, as when a message goes back. */
+    private static final String ARTEMIS_DUPLICATE_ID = "_AMQ_DUPL_ID";
+
+    private static final String DUPLICATE_ID = "WaystationDuplicateID";
 
     /** Marks the notice of one of the {@link LeftMessages}. */
     static final String LEFT = "WaystationAsideInPlace";
@@ -38,6 +52,45 @@ final class Marks {
                 + bridge.broker()
                 + "/"
                 + bridge.remoteDestination();
+    }
+
+    /** Marks a message of a topic that enters Waystation. It must have its final id. */
+    static void enter(JmsFields envelope, Bridge bridge) {
+        Map<String, @Nullable Object> properties = properties(envelope);
+        properties.put(CROSSED, crossing(bridge, true));
+        properties.put(CROSSED_ID, envelope.get(JmsField.MESSAGE_ID, ""));
+        properties.remove(CROSSED_AT);
+    }
+
+    /** Returns whether the opposite of an outbound bridge has stored this very message. */
+    static boolean hasEntered(JmsFields envelope, Bridge bridge) {
+        Map<String, @Nullable Object> properties = properties(envelope);
+        return crossing(bridge, true).equals(properties.get(CROSSED))
+                && envelope.get(JmsField.MESSAGE_ID, "").equals(properties.get(CROSSED_ID));
+    }
+
+    /** Marks a message of a topic that leaves Waystation. */
+    static void leave(JmsFields envelope, Bridge bridge, long nowMs) {
+        Map<String, @Nullable Object> properties = properties(envelope);
+        properties.put(CROSSED, crossing(bridge, false));
+        properties.put(CROSSED_AT, nowMs);
+        properties.remove(CROSSED_ID);
+    }
+
+    /** Keeps the remote broker from taking a message that the bridge sends for a duplicate. */
+    static void hideDuplicateId(Map<String, @Nullable Object> properties) {
+        rename(properties, ARTEMIS_DUPLICATE_ID, DUPLICATE_ID);
+    }
+
+    /** Reverses {@link #hideDuplicateId}. */
+    static void restoreDuplicateId(Map<String, @Nullable Object> properties) {
+        rename(properties, DUPLICATE_ID, ARTEMIS_DUPLICATE_ID);
+    }
+
+    private static void rename(Map<String, @Nullable Object> properties, String from, String to) {
+        if (properties.containsKey(from)) {
+            properties.put(to, properties.remove(from));
+        }
     }
 
     /**

@@ -162,7 +162,8 @@ final class OutboundLane extends Lane {
         List<JmsFields> done = new ArrayList<>();
         List<JmsFields> expired = new ArrayList<>();
         List<StateRecord> requests = new ArrayList<>();
-        int sent = 0;
+        List<String> sent = new ArrayList<>();
+        long nowMs = System.currentTimeMillis();
         for (JmsFields delivery : batch) {
             JmsFields envelope = read(delivery);
             long expiration = envelope.get(JmsField.EXPIRATION, 0L);
@@ -172,19 +173,23 @@ final class OutboundLane extends Lane {
                 continue;
             }
             done.add(delivery);
-            if (!movesTopic()
-                    || !Marks.crossing(bridge, true)
-                            .equals(Marks.properties(envelope).get(Marks.CROSSED))) {
-                send(envelope, lifetimeMs, requests);
-                sent++;
+            if (movesTopic()) {
+                if (Marks.hasEntered(envelope, bridge)) {
+                    continue;
+                }
+                Marks.leave(envelope, bridge, nowMs);
             }
+            sent.add(send(envelope, lifetimeMs, requests));
         }
-        // A reply can arrive as soon as its request is committed.
+        // A reply or an echo can arrive as soon as its message is committed.
         transfer.expectReplies(requests);
+        if (movesTopic() && !sent.isEmpty()) {
+            transfer.expectEchoes(nowMs, sent);
+        }
         session.commit();
         acknowledge(done, false);
         acknowledge(expired, true);
-        transfer.moved.addAndGet(movesReplies() ? 0 : sent);
+        transfer.moved.addAndGet(movesReplies() ? 0 : sent.size());
     }
 
     private JmsFields read(JmsFields delivery) {
@@ -195,7 +200,8 @@ final class OutboundLane extends Lane {
         return envelope;
     }
 
-    private void send(JmsFields envelope, long lifetimeMs, List<StateRecord> requests)
+    /** Sends a message in the transaction, and returns its id at the remote broker. */
+    private String send(JmsFields envelope, long lifetimeMs, List<StateRecord> requests)
             throws JMSException {
         Message message = convert(envelope);
         int slot = -1;
@@ -218,9 +224,11 @@ final class OutboundLane extends Lane {
         } else {
             producer.send(message, mode, priority, lifetimeMs);
         }
+        String id = message.getJMSMessageID();
         if (slot >= 0) {
-            requests.add(OpenRequests.recordOf(slot, message.getJMSMessageID(), envelope));
+            requests.add(OpenRequests.recordOf(slot, id, envelope));
         }
+        return id;
     }
 
     /** A refused reply queue concerns only requests, so it must not block other messages. */
@@ -238,9 +246,7 @@ final class OutboundLane extends Lane {
         Map<String, @Nullable Object> properties = Marks.properties(envelope);
         properties.put(Marks.MESSAGE_ID, envelope.get(JmsField.MESSAGE_ID, ""));
         properties.put(Marks.TIMESTAMP, envelope.get(JmsField.TIMESTAMP, 0L));
-        if (movesTopic()) {
-            properties.put(Marks.CROSSED, Marks.crossing(bridge, false));
-        }
+        Marks.hideDuplicateId(properties);
         try {
             return transfer.conversion.toMessage(envelope, session);
         } catch (JMSException | RuntimeException e) {
@@ -268,6 +274,10 @@ final class OutboundLane extends Lane {
         if (!batch.isEmpty()) {
             transfer.home.call(
                     JmsOperation.ACKNOWLEDGE, idsOf(batch).with(JmsField.EXPIRED, hasExpired));
+        }
+        if (movesReplies()) {
+            batch.forEach(
+                    each -> transfer.owed.answer(JmsFields.decode(each.get(JmsField.MESSAGE))));
         }
     }
 

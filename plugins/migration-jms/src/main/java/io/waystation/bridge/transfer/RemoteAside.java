@@ -79,6 +79,7 @@ final class RemoteAside {
             properties.put(Marks.TIMESTAMP, message.getJMSTimestamp());
         }
         Marks.setAside(original, bridge, reason, !lane.movesReplies());
+        Marks.hideDuplicateId(properties);
         List<String> refused = MessageConversion.replaceProperties(message, properties);
         try (MessageProducer producer =
                 lane.session.createProducer(lane.session.createQueue(bridge.asideQueue()))) {

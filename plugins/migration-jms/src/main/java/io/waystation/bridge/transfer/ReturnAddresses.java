@@ -30,7 +30,8 @@ import javax.jms.Topic;
  * reach other destinations. Thread-safe.
  */
 final class ReturnAddresses {
-    private static final String TYPE = "key";
+    static final String TYPE = "key";
+
     private static final String ALGORITHM = "HmacSHA256";
     private static final int SIGNATURE_CHARS = 24;
 

@@ -56,6 +56,7 @@ public final class Transfer implements AutoCloseable {
     final Receipts receipts;
     final LeftMessages left;
     final OpenRequests requests;
+    final OwedReplies owed;
     final MessageConversion conversion;
     final History history;
     final AtomicLong moved;
@@ -80,7 +81,8 @@ public final class Transfer implements AutoCloseable {
         home = side.link;
         state = side.state;
         returnAddresses = side.returnAddresses;
-        receipts = new Receipts(state);
+        receipts = new Receipts(state.inherited(Receipts.TYPE), state::delete);
+        owed = side.owed;
         left = new LeftMessages(state, bridge);
         requests = new OpenRequests(state::delete);
     }
@@ -190,6 +192,13 @@ public final class Transfer implements AutoCloseable {
         if (!sent.isEmpty()) {
             state.store(sent);
             sent.forEach(requests::add);
+        }
+    }
+
+    /** Tells the opposite bridge of a topic, if there is one, which messages not to return. */
+    void expectEchoes(long crossedMs, List<String> ids) {
+        if (side.echoes != null) {
+            Echoes.announce(home, side.echoes, crossedMs, ids);
         }
     }
 

@@ -15,7 +15,7 @@ import io.waystation.webapp.ui.Form;
 
 import java.util.List;
 
-/** The dialogs that create and delete a bridge. */
+/** The dialogs that create, start and delete a bridge. */
 record BridgeDialogs(ConsoleView view) {
     void create() {
         List<String> brokers =
@@ -51,6 +51,12 @@ record BridgeDialogs(ConsoleView view) {
                                                 kind.getValue(),
                                                 destination.getValue(),
                                                 remote.getValue()));
+    }
+
+    void start(Bridge bridge) {
+        new Form(view, view.getTranslation("bridges.start", bridge.name()))
+                .with(new Paragraph(view.getTranslation("bridges.startHelp")))
+                .open("button.bridge-start", () -> bridges().start(bridge.name()));
     }
 
     void delete(Bridge bridge) {

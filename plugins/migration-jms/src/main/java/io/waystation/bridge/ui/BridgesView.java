@@ -66,6 +66,11 @@ public final class BridgesView extends LiveView<BridgesView.Content> {
         grid.quantity("bridges.setAside", BridgeStatus::setAside, BridgesView::count);
         new RowActions<BridgeStatus>(this)
                 .add(
+                        Bridges.CHANGE_BRIDGE,
+                        "bridge-start",
+                        row -> row.bridge().stopped(),
+                        row -> dialogs.start(row.bridge()))
+                .add(
                         Bridges.CONTROL_BRIDGE,
                         "bridge-pause",
                         row -> !row.bridge().paused(),
@@ -171,8 +176,9 @@ public final class BridgesView extends LiveView<BridgesView.Content> {
                 switch (row.state()) {
                     case RUNNING -> Status.OK;
                     case STARTING -> Status.INFO;
-                    case PAUSED, STANDBY -> Status.NEUTRAL;
-                    case BLOCKED, UNKNOWN -> Status.WARNING;
+                    case PAUSED -> Status.NEUTRAL;
+                    case STANDBY -> row.problem().isEmpty() ? Status.NEUTRAL : Status.WARNING;
+                    case BLOCKED, UNKNOWN, STOPPED -> Status.WARNING;
                     case FAILED -> Status.ERROR;
                 };
         return status.badge(getTranslation("bridges.state." + row.state()));

@@ -82,6 +82,20 @@ final class DefinitionsTest {
     }
 
     @Test
+    void startingAStoppedBridgeChecksTheRulesAndTheBroker() {
+        Bridge stopped = new Bridge("in", "old", INBOUND, QUEUE, "A", "A", false, 0, true);
+        Definitions restored = ONE_BROKER.with(stopped);
+        assertEquals(stopped.started(), restored.withStarted("in").bridge("in"));
+        Definitions reversed = restored.with(bridge("out", OUTBOUND, QUEUE, "A", "A"));
+        assertRefused("BRIDGE_LOOP", () -> reversed.withStarted("in"));
+
+        RemoteBroker blank = new RemoteBroker("old", "", "u", "", "", Map.of(), "", Map.of());
+        assertRefused(
+                "BRIDGE_URL_MISSING",
+                () -> new Definitions(List.of(blank), List.of(stopped)).withStarted("in"));
+    }
+
+    @Test
     void refusesBadNames() {
         for (String name : List.of("", "a.b", "<b>", "x".repeat(28))) {
             assertRefused(
@@ -101,7 +115,7 @@ final class DefinitionsTest {
             DestinationKind kind,
             String local,
             String remote) {
-        return new Bridge(name, "old", direction, kind, local, remote, false, 0);
+        return new Bridge(name, "old", direction, kind, local, remote, false, 0, false);
     }
 
     private static void assertRefused(String code, Executable change) {

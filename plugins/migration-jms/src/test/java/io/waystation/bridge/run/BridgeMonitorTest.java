@@ -25,7 +25,8 @@ final class BridgeMonitorTest {
                     "A",
                     "A",
                     false,
-                    0);
+                    0,
+                    false);
 
     @ParameterizedTest
     @EnumSource(names = {"UNKNOWN", "STARTING"})
@@ -45,6 +46,14 @@ final class BridgeMonitorTest {
                 alarmsOf(new BridgeStatus(BRIDGE, State.FAILED, "n2", -1, 0, 0, 0, Text.EMPTY)));
         assertEquals(
                 List.of(), alarmsOf(BridgeStatus.unmeasured(BRIDGE, State.STANDBY, Text.EMPTY)));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"STOPPED", "STANDBY"})
+    void aBridgeThatWaitsForAnAdministratorRaisesOnlyAWarning(State state) {
+        assertEquals(
+                List.of("BRIDGE_NOT_READY"),
+                alarmsOf(BridgeStatus.unmeasured(BRIDGE, state, Text.plain("A file is missing"))));
     }
 
     private static List<String> alarmsOf(BridgeStatus status) {

@@ -16,10 +16,10 @@ import javax.jms.TextMessage;
 
 /** A JMS application on either side of a bridge. Not thread-safe. */
 final class Application implements AutoCloseable {
+    final Connection connection;
     final Session session;
     final MessageProducer producer;
 
-    private final Connection connection;
     private final Map<String, MessageConsumer> consumers = new HashMap<>();
 
     Application(Connection connection) throws JMSException {

@@ -1,6 +1,7 @@
 package io.waystation.jmstests.bridge;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -8,6 +9,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.waystation.apiclient.ApiClient;
 import io.waystation.apiclient.ApiException;
 import io.waystation.system.drill.TestCluster;
+
+import org.junit.jupiter.api.function.Executable;
 
 import java.time.Duration;
 import java.util.HashMap;
@@ -44,6 +47,11 @@ record BridgeAdmin(ApiClient api) implements AutoCloseable {
     void register(VendorProcess broker) {
         String path = "/bridge-brokers/" + broker.vendor.id();
         api.put(path, Map.of("url", broker.url, "user", Vendor.USER, "password", Vendor.PASSWORD));
+        upload(broker);
+    }
+
+    void upload(VendorProcess broker) {
+        String path = "/bridge-brokers/" + broker.vendor.id();
         broker.vendor
                 .clientJars()
                 .forEach(jar -> api.upload(path + "/files/" + jar.getFileName(), jar));
@@ -83,6 +91,19 @@ record BridgeAdmin(ApiClient api) implements AutoCloseable {
 
     String alarms() {
         return api.get("/alarms").toString();
+    }
+
+    /** Waits until the plugin runs, and lists exactly these bridges. */
+    void awaitBridges(String... names) {
+        await(
+                () -> {
+                    try {
+                        return api.get("/bridges").findValuesAsText("name");
+                    } catch (ApiException notRunning) {
+                        return List.of(notRunning.getMessage());
+                    }
+                },
+                List.of(names)::equals);
     }
 
     /** Waits until the alarms name exactly these bridges as missing. */
@@ -127,6 +148,16 @@ record BridgeAdmin(ApiClient api) implements AutoCloseable {
             assertTrue(System.nanoTime() - startNs < TIMEOUT.toNanos(), () -> "Still " + value);
             LockSupport.parkNanos(Duration.ofMillis(200).toNanos());
         }
+    }
+
+    static void assertRefused(String reason, Executable request) {
+        String message = assertThrows(ApiException.class, request).getMessage();
+        assertContains(reason, message);
+        assertEquals(1, message.lines().count(), message);
+    }
+
+    static void assertContains(String expected, String text) {
+        assertTrue(text.contains(expected), text);
     }
 
     @Override

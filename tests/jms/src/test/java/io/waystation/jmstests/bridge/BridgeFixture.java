@@ -25,7 +25,7 @@ abstract class BridgeFixture {
     TestCluster cluster;
     BridgeAdmin admin;
 
-    private ConnectionFactory factory;
+    ConnectionFactory factory;
 
     final void start(NodeKind kind, int nodes, String strategy, Path directory) throws Exception {
         cluster =
@@ -66,6 +66,16 @@ abstract class BridgeFixture {
     /** Connects to Waystation as a user who has permissions only on the bridged destinations. */
     final Application connect() throws JMSException {
         return new Application(factory.createConnection());
+    }
+
+    final void deleteAllBridges() {
+        for (JsonNode each : admin.api().get("/bridges")) {
+            admin.api().delete("/bridges/" + each.at("/bridge/name").asText() + "?force=true");
+        }
+    }
+
+    final String aside(String bridge) {
+        return admin.api().get("/jms/queues/waystation." + bridge + ".aside/messages").toString();
     }
 
     @AfterAll

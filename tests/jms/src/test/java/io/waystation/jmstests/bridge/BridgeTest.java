@@ -1,5 +1,7 @@
 package io.waystation.jmstests.bridge;
 
+import static io.waystation.jmstests.bridge.BridgeAdmin.assertContains;
+import static io.waystation.jmstests.bridge.BridgeAdmin.assertRefused;
 import static io.waystation.system.server.NodeKind.WARM;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
@@ -11,7 +13,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.waystation.apiclient.ApiException;
 import io.waystation.drill.cluster.ClusterPlan;
 
 import org.apache.activemq.artemis.core.security.CheckType;
@@ -90,15 +91,7 @@ final class BridgeTest extends BridgeFixture {
 
     @AfterEach
     void deleteBridges() {
-        admin.api()
-                .get("/bridges")
-                .forEach(
-                        each ->
-                                admin.api()
-                                        .delete(
-                                                "/bridges/"
-                                                        + each.at("/bridge/name").asText()
-                                                        + "?force=true"));
+        deleteAllBridges();
     }
 
     @ParameterizedTest
@@ -554,10 +547,6 @@ final class BridgeTest extends BridgeFixture {
         }
     }
 
-    private String aside(String bridge) {
-        return admin.api().get("/jms/queues/waystation." + bridge + ".aside/messages").toString();
-    }
-
     private void awaitAlarm(String text) {
         BridgeAdmin.await(admin::alarms, alarms -> alarms.contains(text));
     }
@@ -571,15 +560,5 @@ final class BridgeTest extends BridgeFixture {
             in.transferTo(out);
         }
         return jar;
-    }
-
-    private static void assertRefused(String reason, Executable request) {
-        String message = assertThrows(ApiException.class, request).getMessage();
-        assertContains(reason, message);
-        assertEquals(1, message.lines().count(), message);
-    }
-
-    private static void assertContains(String expected, String text) {
-        assertTrue(text.contains(expected), text);
     }
 }

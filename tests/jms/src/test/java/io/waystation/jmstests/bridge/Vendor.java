@@ -3,11 +3,13 @@ package io.waystation.jmstests.bridge;
 import io.waystation.jmstests.JakartaBridge;
 
 import org.apache.activemq.ActiveMQConnectionFactory;
+import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.config.impl.ConfigurationImpl;
 import org.apache.activemq.artemis.core.security.CheckType;
 import org.apache.activemq.artemis.core.security.Role;
 import org.apache.activemq.artemis.core.server.ActiveMQServers;
 import org.apache.activemq.artemis.core.server.JournalType;
+import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
 import org.apache.activemq.artemis.jms.client.ActiveMQJMSConnectionFactory;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 import org.apache.activemq.artemis.spi.core.security.ActiveMQSecurityManager;
@@ -132,6 +134,11 @@ public enum Vendor {
                             .setJournalType(JournalType.NIO)
                             .setJournalBufferTimeout_NIO(150_000)
                             .setAuthorizationCacheSize(0)
+                            .addAddressSetting(
+                                    FAILING_TOPIC,
+                                    new AddressSettings()
+                                            .setMaxDeliveryAttempts(1)
+                                            .setDeadLetterAddress(SimpleString.of(DEAD_LETTERS)))
                             .addAcceptorConfiguration("tcp", url)
                             .addAcceptorConfiguration(
                                     "tls",
@@ -148,6 +155,11 @@ public enum Vendor {
 
     static final String USER = "legacy";
     static final String PASSWORD = "old broker 7";
+
+    /** Artemis moves a message of this topic to {@link #DEAD_LETTERS} after one rollback. */
+    static final String FAILING_TOPIC = "artemis-failing";
+
+    static final String DEAD_LETTERS = "artemis-dlq";
 
     static final String KEY_STORE = "broker.p12";
     static final String STORE_PASSWORD = "store-secret";

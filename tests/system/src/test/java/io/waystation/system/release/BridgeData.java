@@ -2,6 +2,8 @@ package io.waystation.system.release;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.net.URLClassLoader;
@@ -94,6 +96,9 @@ record BridgeData(Deployment nodes) {
                 .until(
                         () -> api.get("/bridges").findValuesAsText("state"),
                         List.of("RUNNING", "RUNNING")::equals);
+        String refusal =
+                assertThrows(IOException.class, () -> api.delete("/bridges/inbound")).getMessage();
+        assertTrue(refusal.contains("requests"), refusal);
         try (URLClassLoader loader = clientLoader();
                 JMSContext jms = connect(loader)) {
             for (Route route : ROUTES) {

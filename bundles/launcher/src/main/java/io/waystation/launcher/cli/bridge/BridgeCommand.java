@@ -30,6 +30,7 @@ import java.util.Set;
             RemoteBrokerCommand.class,
             BridgeCommand.Create.class,
             BridgeCommand.Status.class,
+            BridgeCommand.Start.class,
             BridgeCommand.Pause.class,
             BridgeCommand.Resume.class,
             BridgeCommand.Retry.class,
@@ -64,18 +65,22 @@ public final class BridgeCommand extends CommandGroup {
             List<String> problems =
                     rows.valueStream()
                             .filter(row -> !HEALTHY.contains(row.path("state").asText()))
-                            .map(
-                                    row ->
-                                            "Bridge %s is %s and keeps trying. %s"
-                                                    .formatted(
-                                                            row.at("/bridge/name").asText(),
-                                                            row.path("state").asText(),
-                                                            row.path("problem").asText())
-                                                    .strip())
+                            .map(StatusCommand::describe)
                             .toList();
             if (!problems.isEmpty()) {
                 throw new StartException(String.join("\n", problems));
             }
+        }
+
+        private static String describe(JsonNode row) {
+            String state = row.path("state").asText();
+            return "Bridge %s is %s%s. %s"
+                    .formatted(
+                            row.at("/bridge/name").asText(),
+                            state,
+                            state.equals("STOPPED") ? "" : " and keeps trying",
+                            row.path("problem").asText())
+                    .strip();
         }
     }
 
@@ -136,6 +141,14 @@ public final class BridgeCommand extends CommandGroup {
     @Request(route = "GET /bridges")
     static final class Status extends StatusCommand {}
 
+    @Command(
+            name = "start",
+            description =
+                    "Starts a bridge that a restore or a promotion has stopped. Requires an"
+                            + " administrator.")
+    @Request(route = "POST /bridges/{name}/start")
+    static final class Start extends ChangeCommand {}
+
     @Command(name = "pause", description = "Pauses a bridge. It still forwards replies.")
     @Request(route = "POST /bridges/{name}/pause")
     static final class Pause extends ChangeCommand {}
@@ -162,8 +175,9 @@ public final class BridgeCommand extends CommandGroup {
         @Option(
                 names = "--force",
                 description =
-                        "Discards outstanding replies and the messages in its subscription. If the"
-                                + " remote broker is unreachable, a subscription there remains.")
+                        "Discards outstanding replies and the messages in its subscription, and"
+                                + " leaves those that are set aside. If the remote broker is"
+                                + " unreachable, a subscription there remains.")
         boolean force;
     }
 }

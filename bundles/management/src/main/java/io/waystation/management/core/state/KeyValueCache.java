@@ -138,6 +138,11 @@ public final class KeyValueCache implements AutoCloseable {
         this.features = features;
     }
 
+    /** Returns the features that decide which formats may be stored. */
+    public ClusterFeatures features() {
+        return features;
+    }
+
     /**
      * Sets the listener that {@link #change} calls with the changed keys before it returns. It runs
      * without a lock of this cache, and its exception fails the call but does not undo the change.

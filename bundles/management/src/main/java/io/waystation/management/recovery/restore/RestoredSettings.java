@@ -6,6 +6,7 @@ import io.waystation.controller.options.ConfigurationCatalogue;
 import io.waystation.management.cluster.settings.GroupDefaults;
 import io.waystation.management.core.state.SecretEntries;
 import io.waystation.management.core.state.SecretFeature;
+import io.waystation.management.recovery.transfer.BridgeSection;
 import io.waystation.management.recovery.transfer.ClusterState;
 import io.waystation.management.recovery.transfer.NodeFiles;
 import io.waystation.management.recovery.transfer.ServiceCredentials;
@@ -132,6 +133,16 @@ final class RestoredSettings {
                     Text.of(
                             "RESTORE_SCHEDULE",
                             "The backup's schedule and target apply afterwards"));
+        }
+        // They do not depend on whose accounts apply.
+        values.putAll(select(saved.values(), DocumentType.BRIDGES.key()));
+        if (BridgeSection.hasBridges(saved.values())) {
+            notes.add(
+                    Text.of(
+                            "RESTORE_BRIDGES_STOPPED",
+                            "The backup's JMS bridges are added, and stay stopped until an"
+                                    + " administrator starts them. Bridges that this cluster has"
+                                    + " already continue"));
         }
         if (!former.site().isEmpty()) {
             notes.add(

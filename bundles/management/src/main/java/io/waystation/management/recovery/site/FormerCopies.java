@@ -4,6 +4,8 @@ import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.core.rpc.NodeCall;
 import io.waystation.management.core.rpc.NodeCalls;
+import io.waystation.management.core.state.KeyValueCache;
+import io.waystation.management.recovery.transfer.BridgeSection;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.site.LogPoint;
 import io.waystation.spi.site.SiteAuthority;
@@ -41,11 +43,14 @@ public final class FormerCopies {
 
     private final SitePlan plan;
     private final NodeCalls calls;
+    private final KeyValueCache shared;
+    private final boolean stopsBridges;
     private final Map<String, String> masters = new TreeMap<>();
 
     /** Asks the reachable nodes for their copies of a group, or of all groups if it is empty. */
     FormerCopies(LocalSite local, String group) {
         calls = local.calls();
+        shared = local.shared();
         SiteLedger ledger = local.refresh();
         Map<String, String> primaries = new TreeMap<>();
         for (String node : local.nodes().stream().filter(calls::isReachable).toList()) {
@@ -78,6 +83,13 @@ public final class FormerCopies {
                             "NO_FORMER_COPY",
                             "This site has no such read-only copy. For a mirrored group, use a"
                                     + " switchover or a failover"));
+        }
+        // They would take messages from a remote broker that the other site still serves.
+        stopsBridges =
+                local.possibleJmsHomes().stream().anyMatch(primaries::containsKey)
+                        && BridgeSection.hasBridges(shared.current().values());
+        if (stopsBridges) {
+            steps.add(SitePlan.Kind.STOP_BRIDGES.with());
         }
         plan = new SitePlan(steps, obstacles);
     }
@@ -158,6 +170,9 @@ public final class FormerCopies {
     /** Carries out the plan. After a failure, a new plan has the remaining groups. */
     SitePlan promote() {
         SitePlan checked = plan.checked();
+        if (stopsBridges) {
+            shared.change(now -> BridgeSection.stopped(now.values()));
+        }
         masters.forEach(
                 (group, node) -> {
                     String unused = calls.call(node, DETACH, group);

@@ -15,6 +15,7 @@ import io.waystation.management.recovery.transfer.MirroredSections;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
+import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.site.DisasterRecovery;
 import io.waystation.spi.site.SiteConfiguration;
 import io.waystation.spi.site.SiteConfigurations;
@@ -119,7 +120,25 @@ public record LocalSite(
     MirroredSections sections(SiteLedger ledger) {
         return new MirroredSections(
                 Optional.of(new Controller(container)).filter(_ -> !topology().isEmpty()),
-                ledger::configuration);
+                ledger::configuration,
+                this::sharesBridges);
+    }
+
+    /**
+     * Returns whether the JMS bridges follow between the sites. Their state must follow too, or
+     * each site would run them. An earlier release would delete a mirror's bridge unchecked. Does
+     * not block.
+     */
+    public boolean sharesBridges(SiteConfiguration configuration) {
+        return shared.features().isEnabled(FeatureLevel.V5)
+                && !possibleJmsHomes().isEmpty()
+                && possibleJmsHomes().stream().map(GroupName::new).allMatch(configuration::links);
+    }
+
+    /** Returns the JMS home group, or all groups of a standalone node, which records none. */
+    List<String> possibleJmsHomes() {
+        GroupName home = topology().jmsHome();
+        return home == null ? groups() : List.of(home.value());
     }
 
     boolean isChangeable() {

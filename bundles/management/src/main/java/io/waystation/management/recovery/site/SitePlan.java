@@ -37,6 +37,7 @@ public record SitePlan(List<Step> steps, List<Text> obstacles) {
         PROMOTE_COPY(
                 "Group %s accepts clients here, independently of site %s. The two copies are never"
                         + " merged, so give each client the name servers of one site only."),
+        STOP_BRIDGES("The JMS bridges of this site stop until an administrator starts them."),
         UNPAIR("The link closes, and both sites forget its key and settings."),
         UNPAIR_ALONE(
                 "Site %s is unreachable and is not changed. If it returns, keep clients away from"

@@ -6,10 +6,12 @@ import io.waystation.management.core.state.Controller;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.site.SiteConfiguration;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -17,13 +19,19 @@ import java.util.stream.Stream;
 public final class MirroredSections {
     private final Optional<MirroredOptions> options;
     private final Supplier<SiteConfiguration> site;
+    private final Predicate<SiteConfiguration> sharesBridges;
 
     /**
      * Lists the sections.
      *
      * @param controller the cluster's controller; empty on a standalone node, which has no options
+     * @param sharesBridges whether the JMS bridges are among them in a pairing
      */
-    public MirroredSections(Optional<Controller> controller, Supplier<SiteConfiguration> site) {
+    public MirroredSections(
+            Optional<Controller> controller,
+            Supplier<SiteConfiguration> site,
+            Predicate<SiteConfiguration> sharesBridges) {
+        this.sharesBridges = sharesBridges;
         this.site = site;
         options =
                 controller.map(
@@ -56,17 +64,27 @@ public final class MirroredSections {
     }
 
     List<MirroredSection> all() {
-        return Stream.<MirroredSection>concat(Stream.of(SettingsSection.values()), options.stream())
-                .toList();
+        List<MirroredSection> all = new ArrayList<>(List.of(SettingsSection.values()));
+        options.ifPresent(all::add);
+        if (sharesBridges.test(site.get())) {
+            all.add(BridgeSection.INSTANCE);
+        }
+        return all;
     }
 
     /** Everything that the sections depend on. It is cheap to read and to compare. */
     record Inputs(
-            KeyValues shared, Optional<Map<String, String>> options, List<String> linkedGroups) {}
+            KeyValues shared,
+            Optional<Map<String, String>> options,
+            List<String> linkedGroups,
+            boolean sharesBridges) {}
 
     Inputs inputs(KeyValues shared) {
         return new Inputs(
-                shared, options.map(section -> section.read(shared)), site.get().groups());
+                shared,
+                options.map(section -> section.read(shared)),
+                site.get().groups(),
+                sharesBridges.test(site.get()));
     }
 
     /**

@@ -18,6 +18,7 @@ import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.alarm.NodeAlarmSource;
 import io.waystation.spi.cluster.ClusterId;
+import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.file.DurableFiles;
 import io.waystation.spi.store.BackupSettings;
 import io.waystation.spi.store.RestoredGroup;
@@ -164,6 +165,12 @@ public final class SettingsBackup {
         }
         values.keySet()
                 .removeIf(key -> DocumentType.of(key).scope() == DocumentType.Scope.OPERATION);
+        if (!store.features().isEnabled(FeatureLevel.V5)) {
+            // An earlier release would run a bridge that a restore has stopped.
+            values.remove(DocumentType.BRIDGES.key());
+        } else if (!isEncrypted) {
+            values.putAll(BridgeSection.withoutCredentials(values));
+        }
         values.replaceAll(Accounts::withoutLockout);
         Path file = data.resolveSibling("etc/waystation.properties");
         try {
@@ -351,6 +358,7 @@ public final class SettingsBackup {
         for (SettingsSection section : SettingsSection.values()) {
             changes.putAll(section.changes(shared.values(), values));
         }
+        changes.putAll(BridgeSection.restore(values, shared.values()));
         values.forEach(
                 (key, value) -> {
                     if (key.startsWith(INSTALLED)) {

@@ -900,13 +900,27 @@
   condition: a restore or a change of the primary site has left the state of a JMS bridge without the bridge
   en:
     title: JMS bridge missing
-    message: Bridge {of} moves no messages, because bridges are neither restored nor copied between sites
+    message: Bridge {of} moves no messages, because the backup or the other site did not supply its definition
     remedy: Install the plugin migration-jms and create the bridge under the same name. If it is obsolete, delete its queue waystation.NAME.state.
   zh:
     title: 缺少 JMS 桥接
-    message: 桥接 {of} 未在转发消息，因为桥接不会随备份恢复，也不会在站点间复制
+    message: 桥接 {of} 未在转发消息，因为备份或另一站点未提供其定义
     remedy: 请安装插件 migration-jms，并以相同名称创建该桥接。如已不再需要，请删除其队列 waystation.NAME.state。
   page: plugins
+  manual: tasks/migrate-jms.md#second-site-and-backups
+
+- name: BRIDGE_NOT_READY
+  severity: warning
+  scope: node
+  revision: 1
+  condition: a JMS bridge is stopped after a restore or a promotion, or stands by at a site that lacks its client's files
+  en:
+    title: JMS bridge not ready
+    remedy: Upload the missing files at this site. Start a stopped bridge if this cluster is to take its messages, and otherwise delete it.
+  zh:
+    title: JMS 桥接未就绪
+    remedy: 请在本站点上传缺少的文件。如果应由本集群接收消息，请启动已停止的桥接，否则请将其删除。
+  page: bridges
   manual: tasks/migrate-jms.md#second-site-and-backups
 
 - name: BRIDGE_SET_ASIDE

@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Tests what a restore does to company sign-in, and what its preview says. */
+/** Tests what a restore does to company sign-in and bridges, and what its preview says. */
 final class RestoredSettingsTest {
     private static final String LDAP = "sign-in.ldap.secret.0";
     private static final Map<String, String> CURRENT = Map.of("account.ada", "now", LDAP, "now");
@@ -41,6 +41,13 @@ final class RestoredSettingsTest {
     void warnsThatEarlierRoleMappingsReturn() {
         assertEquals("then", restore(Map.of("account.ada", "then", LDAP, "then"), false).get(LDAP));
         assertTrue(isNoted("role mappings"), notes::toString);
+    }
+
+    @Test
+    void bridgesReturnEvenWithTheCurrentAccounts() {
+        String bridges = "{\"bridges\":[{\"name\":\"in\"}]}";
+        assertEquals(bridges, restore(Map.of("bridges", bridges), true).get("bridges"));
+        assertTrue(isNoted("stay stopped"), notes::toString);
     }
 
     @Test

@@ -65,7 +65,8 @@ final class SettingsTransferTest {
             link =
                     new SiteSettings(
                             store,
-                            new MirroredSections(Optional.empty(), () -> SiteConfiguration.NONE),
+                            new MirroredSections(
+                                    Optional.empty(), () -> SiteConfiguration.NONE, _ -> false),
                             ClusterFeatures.latest(),
                             audited::add,
                             () -> Instant.ofEpochMilli(nowMs++));
@@ -191,6 +192,52 @@ final class SettingsTransferTest {
                 .importPending(Optional.empty());
         assertEquals("smtp://current", b.get("setting.MAIL_SERVER"));
         assertEquals(List.of(SecretFeature.LDAP), SecretFeature.discardedIn(b.store.current()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aRestoreAddsTheMissingBridgesStopped(boolean isEncrypted) throws IOException {
+        String login = "'url':'tcp://old','password':'hidden','properties':{'token':'hidden'}";
+        a.put(
+                "bridges",
+                json(
+                        "{'brokers':[{'name':'old',"
+                                + login
+                                + "}],'bridges':[{'name':'in','paused':true},{'name':'out'}]}"));
+        b.put("bridges", json("{'brokers':[],'bridges':[{'name':'out','retries':2}]}"));
+        capture(a, isEncrypted).write(b.data.resolve(BackupSettings.PENDING), "");
+        new SettingsBackup(b.store, Optional.empty(), _ -> ClusterState.NONE, b.data, "")
+                .importPending(Optional.empty());
+
+        assertEquals(
+                json(
+                        "{'brokers':[{'name':'old',"
+                                + (isEncrypted ? login : "'url':'','password':'','properties':{}")
+                                + "}],'bridges':[{'name':'in','paused':true,'stopped':true},"
+                                + "{'name':'out','retries':2}]}"),
+                b.get("bridges"));
+    }
+
+    @Test
+    void aBackupOmitsTheBridgesUntilTheUpgradeIsFinalized() throws IOException {
+        a.put("bridges", json("{'brokers':[],'bridges':[{'name':'in'}]}"));
+        a.store.useLimitsOf(
+                ClusterFeatures.fixed(
+                        FeatureLevel.V4, new ClusterId("0123456789abcdef0123456789abcdef")));
+        assertFalse(capture(a, true).values().containsKey("bridges"));
+    }
+
+    private static BackupSettings capture(Site site, boolean isEncrypted) throws IOException {
+        Path etc = Files.createDirectory(site.data.resolveSibling("etc"));
+        Files.writeString(etc.resolve("waystation.properties"), "");
+        return new SettingsBackup(
+                        site.store, Optional.empty(), _ -> ClusterState.NONE, site.data, "")
+                .capture(isEncrypted)
+                .settings();
+    }
+
+    private static String json(String text) {
+        return text.replace('\'', '"');
     }
 
     @Test

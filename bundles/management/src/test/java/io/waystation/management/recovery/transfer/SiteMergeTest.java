@@ -52,7 +52,10 @@ final class SiteMergeTest {
             link =
                     new SiteSettings(
                             metadata.store(),
-                            new MirroredSections(Optional.empty(), () -> SiteConfiguration.NONE),
+                            new MirroredSections(
+                                    Optional.empty(),
+                                    () -> SiteConfiguration.NONE,
+                                    _ -> level.isAtLeast(FeatureLevel.V5)),
                             this,
                             _ -> {},
                             () -> Instant.ofEpochMilli(nowMs++));
@@ -268,6 +271,43 @@ final class SiteMergeTest {
     }
 
     @Test
+    void bridgesFollowOnceBothSitesAreFinalizedAndThenMergeOneByOne() {
+        a.level = FeatureLevel.V5;
+        a.putAll(bridges("old", "in"));
+        b.putAll(bridges("old", "stray"));
+        exchange();
+        assertEquals(bridges("old", "in"), a.documents());
+        assertEquals(bridges("old", "stray"), b.documents());
+
+        b.level = FeatureLevel.V5;
+        assertMergedTo(bridges("old", "in"));
+        a.putAll(bridges("old", "in", "out"));
+        b.putAll(bridges("old", "back"));
+        assertMergedTo(bridges("old", "back", "out"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void noBridgeIsLeftWithoutItsBroker(boolean isCreatedAtPrimary) {
+        a.level = FeatureLevel.V5;
+        b.level = FeatureLevel.V5;
+        a.putAll(bridges("old"));
+        assertMergedTo(bridges("old"));
+        (isCreatedAtPrimary ? a : b).putAll(bridges("old", "in"));
+        (isCreatedAtPrimary ? b : a).put("bridges", "");
+        assertMergedTo(isCreatedAtPrimary ? bridges("old", "in") : Map.of());
+    }
+
+    private static Map<String, String> bridges(String broker, String... names) {
+        String list =
+                Stream.of(names)
+                        .map(name -> "{'name':'%s','broker':'%s'}".formatted(name, broker))
+                        .collect(Collectors.joining(","));
+        String document = "{'brokers':[{'name':'%s'}],'bridges':[%s]}".formatted(broker, list);
+        return Map.of("bridges", document.replace('\'', '"'));
+    }
+
+    @Test
     @Tag("full")
     @Tag("sites")
     void theMaximumNumberOfUsersCanBeReplacedWhileTheLinkIsCut() {
@@ -291,7 +331,9 @@ final class SiteMergeTest {
         for (DocumentType type : DocumentType.values()) {
             assertEquals(
                     type.scope() == DocumentType.Scope.INSTALLATION,
-                    Stream.of(SettingsSection.values())
+                    Stream.concat(
+                                    Stream.of(SettingsSection.values()),
+                                    Stream.of(BridgeSection.INSTANCE))
                             .anyMatch(
                                     section ->
                                             !section.select(Map.of(type.key(), ADMIN)).isEmpty()),

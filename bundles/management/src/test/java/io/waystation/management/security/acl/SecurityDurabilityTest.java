@@ -141,7 +141,8 @@ final class SecurityDurabilityTest {
             SiteSettings settings =
                     new SiteSettings(
                             node.store,
-                            new MirroredSections(Optional.empty(), () -> SiteConfiguration.NONE),
+                            new MirroredSections(
+                                    Optional.empty(), () -> SiteConfiguration.NONE, _ -> false),
                             ClusterFeatures.latest(),
                             _ -> {},
                             InstantSource.system());
