@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.waystation.bridge.home.StateRecord;
-import io.waystation.bridge.transfer.Receipts.Key;
 import io.waystation.wire.jms.JmsBodyType;
 import io.waystation.wire.jms.JmsField;
 import io.waystation.wire.jms.JmsFields;
@@ -18,8 +17,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 final class ReceiptsTest {
-    private static final Key A = key("a", "queue", "billing");
-    private static final Key B = key("b", "queue", "billing");
+    private static final Receipts.Key A = key("a", "queue", "billing");
+    private static final Receipts.Key B = key("b", "queue", "billing");
 
     private final List<String> deleted = new ArrayList<>();
 
@@ -64,16 +63,16 @@ final class ReceiptsTest {
         return new Receipts(List.of(receipts), deleted::add);
     }
 
-    private static List<Boolean> claim(Receipts receipts, Key... keys) {
+    private static List<Boolean> claim(Receipts receipts, Receipts.Key... keys) {
         return Stream.of(keys).map(key -> receipts.claim(key).isPresent()).toList();
     }
 
-    private static Key key(String text, String property, Object value) {
+    private static Receipts.Key key(String text, String property, Object value) {
         JmsFields envelope =
                 new JmsFields()
                         .with(JmsField.BODY_TYPE, JmsBodyType.TEXT)
                         .with(JmsField.BODY, text.getBytes(UTF_8));
         Marks.properties(envelope).put(property, value);
-        return Key.of("ID:1", envelope);
+        return Receipts.Key.of("ID:1", envelope);
     }
 }
