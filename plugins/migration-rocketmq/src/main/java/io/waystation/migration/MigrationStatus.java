@@ -75,7 +75,7 @@ public record MigrationStatus(
                             (client, joined) ->
                                     clients.add(
                                             new ClientState(
-                                                    client.producer() ? "producer" : "consumer",
+                                                    client.kind(),
                                                     client.group(),
                                                     client.clientId(),
                                                     client.address(),

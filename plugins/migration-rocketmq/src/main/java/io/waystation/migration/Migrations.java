@@ -12,13 +12,13 @@ import io.waystation.management.core.feature.LocalNode;
 import io.waystation.management.security.acl.ClientUsers;
 import io.waystation.migration.assess.Assessment;
 import io.waystation.migration.assess.GroupRename;
+import io.waystation.migration.assess.SettingsComparison;
 import io.waystation.migration.assess.Start;
 import io.waystation.migration.finish.End;
 import io.waystation.migration.finish.Ending;
 import io.waystation.migration.move.Move;
 import io.waystation.migration.move.MovePlan;
 import io.waystation.migration.remote.Brokers;
-import io.waystation.migration.remote.Findings;
 import io.waystation.migration.remote.Link;
 import io.waystation.migration.remote.Links;
 import io.waystation.migration.remote.Survey;
@@ -60,6 +60,7 @@ public final class Migrations {
     private final Cluster cluster;
     private final ClientUsers users;
     private final GroupRename rename;
+    private final SettingsComparison settings;
     private final SiteConfigurations sites;
     private final InstantSource clock;
     private final LocalNode self;
@@ -71,6 +72,7 @@ public final class Migrations {
             Cluster cluster,
             ClientUsers users,
             GroupRename rename,
+            SettingsComparison settings,
             SiteConfigurations sites,
             InstantSource clock,
             LocalNode self) {
@@ -81,6 +83,7 @@ public final class Migrations {
         this.cluster = cluster;
         this.users = users;
         this.rename = rename;
+        this.settings = settings;
         this.sites = sites;
         this.clock = clock;
     }
@@ -119,21 +122,18 @@ public final class Migrations {
                                                         stored.routeRefreshSeconds())));
     }
 
-    /** Previews a start. {@code aclFile} is the text of a {@code plain_acl.yml}, or empty. */
-    public Assessment assess(Source source, String aclFile, boolean force) {
-        return context.preview(
-                START_MIGRATION, () -> connect(source, aclFile, force, Start::preview));
+    /** Previews a start. */
+    public Assessment assess(Start.Request request) {
+        return context.preview(START_MIGRATION, () -> connect(request, Start::preview));
     }
 
-    public Assessment start(Source source, String aclFile, boolean force) {
+    public Assessment start(Start.Request request) {
         return context.apply(
                 START_MIGRATION,
-                new Change(source.toString(), "", "force=" + force),
+                new Change(request.source().toString(), "", request.toString()),
                 () ->
                         connect(
-                                source,
-                                aclFile,
-                                force,
+                                request,
                                 start ->
                                         start.run(
                                                 cluster.admin(),
@@ -150,8 +150,7 @@ public final class Migrations {
         }
     }
 
-    private Assessment connect(
-            Source source, String aclFile, boolean force, Function<Start, Assessment> work) {
+    private Assessment connect(Start.Request request, Function<Start, Assessment> work) {
         requireOneSite();
         if (self.isStandalone() && Source.addresses(cluster.nameServers()).size() > 1) {
             throw Reason.INVALID.because(
@@ -159,10 +158,10 @@ public final class Migrations {
                     "These nodes share only their name servers, and could not share a migration."
                             + " Set cluster.nodes first");
         }
-        try (Link link = links.open(source.checked())) {
+        try (Link link = links.open(request.source().checked())) {
             Survey survey =
                     new Survey(Brokers.find(Side.ROCKETMQ, link, List.of()), links.waystation());
-            return work.apply(new Start(store, source, aclFile, survey, new Findings(force)));
+            return work.apply(new Start(store, request, survey, settings));
         }
     }
 
@@ -189,7 +188,8 @@ public final class Migrations {
 
     public MovePlan previewMove(Move.Request request) {
         return context.preview(
-                MIGRATE_TOPICS, () -> new Move(store, links, request, clock.millis()).preview());
+                MIGRATE_TOPICS,
+                () -> new Move(store, links, request, settings, clock.millis()).preview());
     }
 
     /** Begins a switch or rollback, which continues in the background. */
@@ -204,21 +204,29 @@ public final class Migrations {
                                         request.target().product(),
                                         request.ordered(),
                                         request.force())),
-                () -> new Move(store, links, request, clock.millis()).begin());
+                () -> new Move(store, links, request, settings, clock.millis()).begin());
     }
 
-    public Ending previewEnd(Side kept, boolean force) {
-        return context.preview(END_MIGRATION, () -> new End(store, links, kept, force).preview());
+    public Ending previewEnd(End.Request request) {
+        return context.preview(
+                END_MIGRATION, () -> new End(store, links, request, clock).preview());
     }
 
     /**
      * Finishes the migration at Waystation, or cancels it at RocketMQ. Repeat it until it has
      * {@link Ending#ended}.
      */
-    public Ending end(Side kept, boolean force) {
+    public Ending end(End.Request request) {
         return context.apply(
                 END_MIGRATION,
-                new Change(kept == Side.WAYSTATION ? "finish" : "cancel", "", "force=" + force),
-                () -> new End(store, links, kept, force).run(cluster.admin()));
+                new Change(
+                        request.kept() == Side.WAYSTATION ? "finish" : "cancel",
+                        "",
+                        "force="
+                                + request.force()
+                                + (request.waivers().isEmpty()
+                                        ? ""
+                                        : " waive=" + String.join(",", request.waivers()))),
+                () -> new End(store, links, request, clock).run(cluster.admin()));
     }
 }

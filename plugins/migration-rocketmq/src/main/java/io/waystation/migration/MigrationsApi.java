@@ -3,11 +3,15 @@ package io.waystation.migration;
 import io.waystation.management.Default;
 import io.waystation.management.Endpoint;
 import io.waystation.migration.assess.Assessment;
+import io.waystation.migration.assess.Start;
+import io.waystation.migration.finish.End;
 import io.waystation.migration.finish.Ending;
 import io.waystation.migration.move.Move;
 import io.waystation.migration.move.MovePlan;
 import io.waystation.migration.state.Side;
 import io.waystation.migration.state.Source;
+
+import java.util.List;
 
 /** The HTTP routes that change a migration. */
 public record MigrationsApi(Migrations migrations) {
@@ -28,6 +32,7 @@ public record MigrationsApi(Migrations migrations) {
             @Default("") String authorities,
             @Default("") String acl,
             @Default("30") int routeRefreshSeconds,
+            @Default("") List<String> adopt,
             @Default("false") boolean force,
             @Default("false") boolean preview) {
         Source source =
@@ -38,9 +43,8 @@ public record MigrationsApi(Migrations migrations) {
                         tls,
                         authorities,
                         routeRefreshSeconds);
-        return preview
-                ? migrations.assess(source, acl, force)
-                : migrations.start(source, acl, force);
+        Start.Request request = new Start.Request(source, acl, adopt, force);
+        return preview ? migrations.assess(request) : migrations.start(request);
     }
 
     @Endpoint(
@@ -91,8 +95,8 @@ public record MigrationsApi(Migrations migrations) {
             route = "GET /migration/finish",
             action = "END_MIGRATION",
             summary = "Returns what would remain at RocketMQ")
-    Ending previewFinish(@Default("false") boolean force) {
-        return migrations.previewEnd(Side.WAYSTATION, force);
+    Ending previewFinish(@Default("false") boolean force, @Default("") List<String> waive) {
+        return migrations.previewEnd(new End.Request(Side.WAYSTATION, force, waive));
     }
 
     @Endpoint(
@@ -101,23 +105,23 @@ public record MigrationsApi(Migrations migrations) {
             summary =
                     "Copies the dead letters and ends the migration. Repeat it until 'ended' is"
                             + " true")
-    Ending finish(@Default("false") boolean force) {
-        return migrations.end(Side.WAYSTATION, force);
+    Ending finish(@Default("false") boolean force, @Default("") List<String> waive) {
+        return migrations.end(new End.Request(Side.WAYSTATION, force, waive));
     }
 
     @Endpoint(
             route = "GET /migration/cancel",
             action = "END_MIGRATION",
             summary = "Returns what would remain at Waystation")
-    Ending previewCancel(@Default("false") boolean force) {
-        return migrations.previewEnd(Side.ROCKETMQ, force);
+    Ending previewCancel(@Default("false") boolean force, @Default("") List<String> waive) {
+        return migrations.previewEnd(new End.Request(Side.ROCKETMQ, force, waive));
     }
 
     @Endpoint(
             route = "POST /migration/cancel",
             action = "END_MIGRATION",
             summary = "Ends a migration whose topics and clients are back at RocketMQ")
-    Ending cancel(@Default("false") boolean force) {
-        return migrations.end(Side.ROCKETMQ, force);
+    Ending cancel(@Default("false") boolean force, @Default("") List<String> waive) {
+        return migrations.end(new End.Request(Side.ROCKETMQ, force, waive));
     }
 }

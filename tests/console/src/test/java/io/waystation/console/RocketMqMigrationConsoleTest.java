@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.TestInstance;
+import org.openqa.selenium.By;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -77,6 +78,7 @@ final class RocketMqMigrationConsoleTest {
         try (RocketClient old = VERSION.connect(source.server().nameServer(), source.user())) {
             old.pushConsumer(BILLING, this::receive);
             sendUntilAt(old.producer("shop"), "broker-a");
+            old.producer("clerk").send(Outgoing.of("invoices", "never read"));
             startMigration();
             browser.seeText("#migration-clients", "Not joined");
             browser.seeText("#migration-step", node.nameServer());
@@ -161,10 +163,13 @@ final class RocketMqMigrationConsoleTest {
         browser.seeGone("#migration-from");
         browser.seeText("#migration-items", "shop-user");
         browser.seeText("#migration-notes", "Topics: 2");
+        browser.seeText("#migration-notes", "messageDelayLevel=1s 1s 1s 20s");
+        tick("#migration-adopt", "broker.delay.levels");
         browser.picture("migration-assessment");
         browser.click("#submit");
         browser.seeText("#migration-items", "Imported");
         browser.seeText("#migration-items", "file-user");
+        browser.seeText("#migration-notes", "values of broker.delay.levels are saved");
         browser.click("#submit");
         browser.seeGone("#migration-items");
     }
@@ -185,10 +190,19 @@ final class RocketMqMigrationConsoleTest {
 
     private void finish() {
         browser.click("#finish-migration");
-        submit("Dead letters to copy: 0");
+        browser.seeText("#preview", "waive unread:invoices");
+        browser.picture("migration-blockers");
+        tick("#migration-waive", "unread:invoices");
+        submit("Waived unread:invoices");
         browser.seeText("#migration-notes", "cannot be known");
         browser.click("#submit");
         browser.seeText("#migration-step", "No migration is running");
+    }
+
+    private void tick(String group, String label) {
+        browser.see(group)
+                .findElement(By.xpath(".//label[normalize-space()='" + label + "']"))
+                .click();
     }
 
     private void submit(String preview) {

@@ -2,27 +2,14 @@ package io.waystation.launcher.config;
 
 import static java.util.Map.entry;
 
+import io.waystation.importer.EquivalentSettings;
 import io.waystation.spi.settings.Setting;
-import io.waystation.spi.settings.catalog.SettingsCatalog;
 
 import java.util.Map;
 import java.util.Optional;
 
 /** Maps the keys of RocketMQ's {@code broker.conf} to Waystation settings. Stateless. */
 public final class RocketMqKeys {
-
-    /** RocketMQ keys whose values can be copied unchanged, mapped to the Waystation key. */
-    private static final Map<String, String> EQUIVALENTS =
-            Map.of(
-                    "autoCreateTopicEnable", "broker.autoCreateTopic",
-                    "autoCreateSubscriptionGroup", "broker.autoCreateGroup",
-                    "defaultTopicQueueNums", "broker.defaultQueues",
-                    "maxMessageSize", "broker.message.bytesMax",
-                    "fileReservedTime", "broker.retention.hours",
-                    "messageDelayLevel", "broker.delay.levels",
-                    "transactionTimeOut", "broker.transaction.timeoutMs",
-                    "transactionCheckInterval", "broker.transaction.checkIntervalMs",
-                    "transactionCheckMax", "broker.transaction.checksMax");
 
     /**
      * Advice for the operator, by RocketMQ key, for the keys whose values are not imported. Copying
@@ -76,7 +63,7 @@ public final class RocketMqKeys {
      * if there is one.
      */
     public static Optional<Setting> equivalent(String key) {
-        return Optional.ofNullable(EQUIVALENTS.get(key)).map(SettingsCatalog::get);
+        return Optional.ofNullable(EquivalentSettings.all().get(key));
     }
 
     /**

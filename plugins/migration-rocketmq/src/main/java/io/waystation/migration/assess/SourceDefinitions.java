@@ -2,8 +2,6 @@ package io.waystation.migration.assess;
 
 import static io.waystation.wire.RemotingCommand.request;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
@@ -20,7 +18,6 @@ import io.waystation.migration.remote.Reply;
 import io.waystation.wire.RequestCode;
 import io.waystation.wire.ResponseCode;
 
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -74,14 +71,14 @@ public record SourceDefinitions(Brokers source, ImportPlan plan) {
      */
     boolean readUsers(String aclFile) {
         boolean isOn = false;
-        for (Reply reply : source.callAll(() -> request(RequestCode.GET_BROKER_CONFIG))) {
-            List<String> settings = reply.decode(body -> new String(body, UTF_8).lines().toList());
+        for (Map.Entry<String, String> master : source.masters().entrySet()) {
+            boolean isPlain = "true".equals(source.settings(master.getKey()).get("aclEnable"));
             try {
-                if (settings.contains("aclEnable=true")) {
+                if (isPlain) {
                     isOn = true;
-                    readPlainUsers(reply.address());
+                    readPlainUsers(master.getValue());
                 } else {
-                    isOn |= readPolicyUsers(reply.address());
+                    isOn |= readPolicyUsers(master.getValue());
                 }
             } catch (ManagementException | IllegalArgumentException e) {
                 isOn = true;

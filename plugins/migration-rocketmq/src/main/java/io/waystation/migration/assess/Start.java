@@ -13,6 +13,7 @@ import io.waystation.management.core.connect.Requests;
 import io.waystation.management.security.acl.ClientUser;
 import io.waystation.management.security.acl.ClientUsers;
 import io.waystation.management.security.acl.NewClientUser;
+import io.waystation.migration.assess.Assessment.SettingDifference;
 import io.waystation.migration.remote.Brokers;
 import io.waystation.migration.remote.Client;
 import io.waystation.migration.remote.Findings;
@@ -48,20 +49,38 @@ public final class Start {
 
     private final MigrationStore store;
     private final Source source;
-    private final String aclFile;
+    private final Request request;
+    private final SettingsComparison settings;
     private final Survey survey;
     private final Findings findings;
     private final ImportPlan plan = new ImportPlan();
     private final Importer importer = new Importer(plan, ManagementException.class);
+    private List<SettingDifference> differences = List.of();
+    private Map<String, String> adopted = Map.of();
 
-    /** Creates the request. {@code aclFile} is the text of a {@code plain_acl.yml}, or empty. */
+    /**
+     * What the operator asks for.
+     *
+     * @param aclFile the text of a {@code plain_acl.yml}, or empty
+     * @param adopt the keys of the settings that get RocketMQ's values
+     * @param force whether to accept the risks
+     */
+    public record Request(Source source, String aclFile, List<String> adopt, boolean force) {
+        /** Omits the secrets. */
+        @Override
+        public String toString() {
+            return "force=" + force + (adopt.isEmpty() ? "" : " adopt=" + Findings.brief(adopt));
+        }
+    }
+
     public Start(
-            MigrationStore store, Source source, String aclFile, Survey survey, Findings findings) {
+            MigrationStore store, Request request, Survey survey, SettingsComparison settings) {
         this.store = store;
-        this.source = source;
-        this.aclFile = aclFile;
+        this.request = request;
         this.survey = survey;
-        this.findings = findings;
+        this.settings = settings;
+        source = request.source();
+        findings = new Findings(request.force());
     }
 
     /** Assesses the source, and changes nothing. */
@@ -79,6 +98,7 @@ public final class Start {
     public Assessment run(Admin admin, Optional<ClientUsers> users) {
         assess();
         ManagementException.requireNone(findings.obstacles());
+        settings.adopt(adopted, findings);
         users.ifPresentOrElse(
                 this::importUsers,
                 () ->
@@ -148,7 +168,7 @@ public final class Start {
         definitions.readTopics();
         definitions.readGroups();
         describe();
-        if (definitions.readUsers(aclFile)) {
+        if (definitions.readUsers(request.aclFile())) {
             findings.note(
                     Text.of(
                             "MIGRATION_ACCESS_CONTROL",
@@ -157,8 +177,33 @@ public final class Start {
                                     + " users"));
         }
         findings.requireDistinctNames(survey);
-        checkTopics(store.latest());
+        Optional<Migration> running = store.latest();
+        running.ifPresent(this::checkBrokers);
+        checkTopics(running);
         nameSpecialClients();
+        differences = settings.compare(rocketMq);
+        adopted = settings.plan(differences, request.adopt());
+        SettingsComparison.describe(differences, request.adopt(), findings);
+    }
+
+    private void checkBrokers(Migration running) {
+        Set<String> missing = new TreeSet<>(running.brokers());
+        missing.removeAll(survey.at(Side.ROCKETMQ).masters().keySet());
+        if (missing.size() == running.brokers().size()) {
+            findings.obstacle(
+                    Text.of(
+                            "MIGRATION_OTHER_SOURCE",
+                            "A migration from {0} is running. Finish or cancel it first",
+                            running.source().toString()));
+        } else if (!missing.isEmpty()) {
+            findings.risk(
+                    Text.of(
+                            "MIGRATION_BROKERS_MISSING",
+                            "RocketMQ no longer lists the brokers {0}, and the migration would"
+                                + " forget their messages. Start them, or force the start if they"
+                                + " were removed for good",
+                            Findings.brief(missing)));
+        }
     }
 
     private void describe() {
@@ -191,15 +236,6 @@ public final class Start {
     }
 
     private void checkTopics(Optional<Migration> running) {
-        if (running.isPresent()
-                && Collections.disjoint(
-                        running.get().brokers(), survey.at(Side.ROCKETMQ).masters().keySet())) {
-            findings.obstacle(
-                    Text.of(
-                            "MIGRATION_OTHER_SOURCE",
-                            "A migration from {0} is running. Finish or cancel it first",
-                            running.get().source().toString()));
-        }
         if (plan.items().stream()
                         .filter(item -> item.kind() != Kind.USER)
                         .mapToInt(item -> item.name().length() + ENTRY_CHARS)
@@ -293,7 +329,8 @@ public final class Start {
                         .toList(),
                 findings.notes(),
                 survey.sharedNames(),
-                findings.obstacles());
+                findings.obstacles(),
+                differences);
     }
 
     private static String label(Enum<?> value) {

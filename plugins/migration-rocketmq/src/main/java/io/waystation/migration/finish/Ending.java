@@ -11,5 +11,19 @@ import java.util.List;
  * @param deadLetters how many this request has copied, or would copy
  * @param notes what remains on the other side, or cannot be known
  * @param obstacles why the migration cannot end; empty if it can
+ * @param blockers up to 100 that are not waived, and up to 100 that are
  */
-public record Ending(boolean ended, long deadLetters, List<Text> notes, List<Text> obstacles) {}
+public record Ending(
+        boolean ended,
+        long deadLetters,
+        List<Text> notes,
+        List<Text> obstacles,
+        List<Blocker> blockers) {
+
+    /**
+     * A reason not to end the migration.
+     *
+     * @param name what a request passes as {@code waive}, such as {@code backlog:orders:billing}
+     */
+    public record Blocker(String name, Text reason, boolean waived) {}
+}

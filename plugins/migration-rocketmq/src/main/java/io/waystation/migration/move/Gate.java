@@ -121,9 +121,7 @@ public record Gate(Optional<Text> blocker, Duration delay, long end) {
         boolean hasDeferred = hidesOrigin && hasDeferred(survey.at(Side.WAYSTATION), topic);
         Backlog backlog = survey.backlog(placement.origin(), topic);
         Set<String> lagging = new TreeSet<>(backlog.byGroup().keySet());
-        if (hidesOrigin) {
-            lagging.addAll(backlog.unknown());
-        }
+        lagging.addAll(backlog.unknown());
         Optional<Text> blocker = Optional.empty();
         if (!lagging.isEmpty()) {
             blocker =

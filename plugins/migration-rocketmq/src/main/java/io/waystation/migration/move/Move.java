@@ -3,6 +3,8 @@ package io.waystation.migration.move;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.NamePatterns;
+import io.waystation.migration.assess.Assessment.SettingDifference;
+import io.waystation.migration.assess.SettingsComparison;
 import io.waystation.migration.remote.Findings;
 import io.waystation.migration.remote.Links;
 import io.waystation.migration.remote.Survey;
@@ -37,6 +39,7 @@ public final class Move {
     private final MigrationStore store;
     private final Links links;
     private final Request request;
+    private final SettingsComparison settings;
     private final Side target;
     private final long nowMs;
     private final Migration migration;
@@ -45,7 +48,13 @@ public final class Move {
     private @Nullable Survey surveyed;
     private boolean isBlind;
 
-    public Move(MigrationStore store, Links links, Request request, long nowMs) {
+    public Move(
+            MigrationStore store,
+            Links links,
+            Request request,
+            SettingsComparison settings,
+            long nowMs) {
+        this.settings = settings;
         this.store = store;
         this.links = links;
         this.request = request;
@@ -147,6 +156,7 @@ public final class Move {
                         ordered);
             }
             checks.checkProducers(changes.values().stream().anyMatch(Placement::ordered));
+            noteSettings(survey);
             surveyed = survey;
         } catch (ManagementException e) {
             isBlind = true;
@@ -157,6 +167,21 @@ public final class Move {
                 findings.risk(e.text());
             }
             topics.forEach(topic -> place(topic, Stage.DRAINING, false));
+        }
+    }
+
+    private void noteSettings(Survey survey) {
+        List<String> keys =
+                settings.compare(survey.at(Side.ROCKETMQ)).stream()
+                        .map(SettingDifference::key)
+                        .toList();
+        if (!keys.isEmpty()) {
+            findings.note(
+                    Text.of(
+                            "MIGRATION_SETTINGS_DIFFER",
+                            "These settings differ between the clusters: {0}. The assessment shows"
+                                    + " their values, and can adopt RocketMQ's",
+                            Findings.brief(keys)));
         }
     }
 

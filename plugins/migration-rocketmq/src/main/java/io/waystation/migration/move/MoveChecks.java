@@ -78,10 +78,7 @@ final class MoveChecks {
                     .problem(true)
                     .ifPresent(findings::risk);
         }
-        List<String> offline =
-                survey.subscribers(topic).stream()
-                        .filter(group -> survey.members(group).isEmpty())
-                        .toList();
+        List<String> offline = survey.absentGroups(topic);
         if (!offline.isEmpty()) {
             checkOffline(topic, offline, ordered);
         }
@@ -131,17 +128,17 @@ final class MoveChecks {
             findings.risk(
                     Text.of(
                             "MIGRATION_OFFLINE_BARRIER",
-                            "Groups {0} are not connected, and the barrier of topic {1} would wait"
-                                + " for them. Start them, or delete them with their offsets on both"
-                                + " sides",
+                            "Groups {0} have offsets in topic {1} but no connected consumer of it,"
+                                    + " and its barrier would wait for them. Start them, or delete"
+                                    + " their offsets on both sides",
                             names,
                             topic));
         } else {
             findings.note(
                     Text.of(
                             "MIGRATION_OFFLINE",
-                            "Groups {0} have offsets in topic {1}, but no registered member. They"
-                                    + " must use Waystation's name servers to get all messages",
+                            "Groups {0} have offsets in topic {1}, but no connected consumer of it."
+                                + " They must use Waystation's name servers to get all messages",
                             names,
                             topic));
         }

@@ -14,6 +14,8 @@ import io.waystation.migration.state.Placement.Stage;
 import io.waystation.migration.state.Side;
 import io.waystation.spi.alarm.NodeAlarmSource;
 import io.waystation.spi.alarm.ReplicaAlarm;
+import io.waystation.spi.cluster.ClusterFeatures;
+import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.env.BackgroundExecutor;
 
 import org.slf4j.Logger;
@@ -55,6 +57,8 @@ public final class MoveDriver implements NodeAlarmSource, AutoCloseable {
     private final Links links;
     private final Duty duty;
     private final InstantSource clock;
+    private final ClusterFeatures features;
+    private final OldQueues oldQueues = new OldQueues();
     private final BackgroundExecutor executor =
             new BackgroundExecutor("migration-driver", 4, LOG::error);
     private final Stopwatches stages = new Stopwatches(System::nanoTime);
@@ -63,10 +67,17 @@ public final class MoveDriver implements NodeAlarmSource, AutoCloseable {
     /** The alarm conditions of the current check, each with how long it is tolerated. */
     private final Map<ReplicaAlarm, Duration> observed = new LinkedHashMap<>();
 
+    private boolean hasRepairedOffsets;
     private long nextNs = System.nanoTime();
     private volatile List<ReplicaAlarm> alarms = List.of();
 
-    public MoveDriver(MigrationStore store, Links links, Duty duty, InstantSource clock) {
+    public MoveDriver(
+            MigrationStore store,
+            Links links,
+            Duty duty,
+            InstantSource clock,
+            ClusterFeatures features) {
+        this.features = features;
         this.store = store;
         this.links = links;
         this.duty = duty;
@@ -112,12 +123,55 @@ public final class MoveDriver implements NodeAlarmSource, AutoCloseable {
             Survey survey = links.survey(migration);
             ManagementException.requireNone(
                     survey.sharedNames().stream().map(Findings::sharedName).toList());
+            rememberBrokers(migration, survey);
             checkConsumers(migration, survey);
+            repairOffsets(migration, survey);
             advance(migration, survey);
+            adjustOldQueues(migration, survey);
         } catch (ManagementException e) {
             // A new master may not know the consumers until they have refreshed their routes.
             stages.retain(Set.of());
             observed.put(new ReplicaAlarm("MIGRATION_BLOCKED", "", 0, e.getMessage()), OUTAGE);
+        }
+    }
+
+    /** A broker that was added after the start must not count as drained when it stops, either. */
+    private void rememberBrokers(Migration migration, Survey survey) {
+        Set<String> names = survey.at(Side.ROCKETMQ).masters().keySet();
+        if (!migration.brokers().containsAll(names)) {
+            store.update(now -> now.withBrokers(names));
+        }
+    }
+
+    private void repairOffsets(Migration migration, Survey survey) {
+        if (!hasRepairedOffsets) {
+            new StartOffsets(survey)
+                    .repair(
+                            migration.topics().keySet().stream()
+                                    .filter(
+                                            topic ->
+                                                    migration.placement(topic).writer()
+                                                            == Side.WAYSTATION)
+                                    .toList());
+            hasRepairedOffsets = true;
+        }
+    }
+
+    private void adjustOldQueues(Migration migration, Survey survey) {
+        // An older node would keep offering the queues, and its consumers would share them
+        // differently.
+        if (!features.isEnabled(FeatureLevel.V5)) {
+            return;
+        }
+        Map<String, Placement> changes = oldQueues.check(migration, survey);
+        if (!changes.isEmpty()) {
+            store.place(migration, changes);
+            changes.forEach(
+                    (topic, next) ->
+                            LOG.info(
+                                    "RocketMQ's queues of topic {} are now {}",
+                                    topic,
+                                    next.sourceQueues()));
         }
     }
 
@@ -129,7 +183,7 @@ public final class MoveDriver implements NodeAlarmSource, AutoCloseable {
             }
             split.add(member.group());
             List<String> missed =
-                    member.topics().stream()
+                    survey.topicsOf(member).stream()
                             .filter(topic -> migration.placement(topic).writer() == Side.WAYSTATION)
                             .toList();
             if (!missed.isEmpty()) {

@@ -18,20 +18,35 @@ import java.util.Map;
  * Gives consumer groups an offset in this cluster's queues. Without one, a consumer may start at
  * the end. Idempotent.
  */
-record StartOffsets(Survey survey) {
+public record StartOffsets(Survey survey) {
 
-    void create(Collection<String> topics) {
-        List<Integer> unused = Requests.map(topics, this::create);
+    /** Covers every group that either side knows to consume one of the topics. */
+    public void create(Collection<String> topics) {
+        List<Integer> unused =
+                Requests.map(topics, topic -> create(topic, survey.subscribers(topic)));
+    }
+
+    /**
+     * Covers topics that are already switched, except for groups that were deleted at RocketMQ.
+     * Release 1.0.0 skipped the groups whose heartbeats omit the topic.
+     */
+    void repair(Collection<String> topics) {
+        List<Integer> unused = Requests.map(topics, topic -> create(topic, definedAtSource(topic)));
+    }
+
+    private List<String> definedAtSource(String topic) {
+        return survey.at(Side.ROCKETMQ).subscribers(topic).stream()
+                .filter(survey.sourceGroups()::contains)
+                .toList();
     }
 
     /** Returns the number of offsets that were missing. */
-    private int create(String topic) {
+    private int create(String topic, Collection<String> groups) {
         Brokers own = survey.at(Side.WAYSTATION);
         Map<MessageQueue, TopicOffset> queues = own.queues(topic);
         int created = 0;
-        for (String group : survey.subscribers(topic)) {
-            if (survey.hasUnsubscribed(group, topic)
-                    || survey.members(group).stream().anyMatch(Member::broadcasting)) {
+        for (String group : groups) {
+            if (survey.members(group).stream().anyMatch(Member::broadcasting)) {
                 continue;
             }
             for (Map.Entry<MessageQueue, TopicOffset> queue : queues.entrySet()) {

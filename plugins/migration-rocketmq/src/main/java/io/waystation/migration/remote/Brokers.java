@@ -2,6 +2,8 @@ package io.waystation.migration.remote;
 
 import static io.waystation.wire.RemotingCommand.request;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.databind.JsonNode;
 
 import io.waystation.management.ManagementException.Reason;
@@ -45,11 +47,17 @@ public final class Brokers {
     /** Every client registers this group, whether or not it produces. */
     private static final String INNER_PRODUCER = "CLIENT_INNER_PRODUCER";
 
+    /** A group that every RocketMQ broker has. Its pulls commit no offset. */
+    private static final String READER = "TOOLS_CONSUMER";
+
+    private static final int PULL_WITH_SUBSCRIPTION = 0x4;
+
     private final Side side;
     private final Link link;
     private final Map<String, String> masters;
     private final Memo<String, List<Member>> members = new Memo<>();
     private final Memo<String, Set<String>> subscribers = new Memo<>();
+    private final Memo<String, Map<String, String>> settings = new Memo<>();
 
     private Brokers(Side side, Link link, Map<String, String> masters) {
         this.side = side;
@@ -83,7 +91,8 @@ public final class Brokers {
                                                     "MIGRATION_NO_MASTER",
                                                     "Broker {0} of {1} has no master. Start it; if"
                                                             + " it was removed for good, repeat"
-                                                            + " 'waystation migrate start'",
+                                                            + " 'waystation migrate start' with"
+                                                            + " --force",
                                                     name,
                                                     side.product())));
         }
@@ -147,7 +156,11 @@ public final class Brokers {
     public Map<String, TopicConfig> topics() {
         Map<String, TopicConfig> topics = new TreeMap<>();
         callAll(() -> request(RequestCode.GET_ALL_TOPIC_CONFIG))
-                .forEach(reply -> topics.putAll(reply.decode(TopicConfig::decodeTable)));
+                .forEach(
+                        reply ->
+                                topics.putAll(
+                                        reply.decode(
+                                                "topicConfigTable", TopicConfig::decodeTable)));
         return topics;
     }
 
@@ -157,8 +170,7 @@ public final class Brokers {
         callAll(() -> request(RequestCode.GET_ALL_SUBSCRIPTIONGROUP_CONFIG))
                 .forEach(
                         reply ->
-                                reply.json()
-                                        .path("subscriptionGroupTable")
+                                reply.table("subscriptionGroupTable")
                                         .fieldNames()
                                         .forEachRemaining(groups::add));
         groups.removeIf(SystemGroups::contains);
@@ -178,7 +190,8 @@ public final class Brokers {
                             .forEach(
                                     reply ->
                                             groups.addAll(
-                                                    reply.<List<String>>decode(NameList::groups)));
+                                                    reply.<List<String>>decode(
+                                                            "groupList", NameList::groups)));
                     groups.removeIf(SystemGroups::contains);
                     return groups;
                 });
@@ -196,9 +209,12 @@ public final class Brokers {
                                 request(RequestCode.GET_CONSUMER_CONNECTION_LIST)
                                         .add("consumerGroup", group))) {
             JsonNode body = reply.json();
-            Set<String> topics = new TreeSet<>();
-            body.path("subscriptionTable").fieldNames().forEachRemaining(topics::add);
-            for (ClientConnection each : reply.decode(ClientConnection::decode)) {
+            Map<String, String> subscriptions = new TreeMap<>();
+            body.path("subscriptionTable")
+                    .forEachEntry(
+                            (topic, each) ->
+                                    subscriptions.put(topic, each.path("subString").asText("")));
+            for (ClientConnection each : reply.decode("connectionSet", ClientConnection::decode)) {
                 found.put(
                         each.clientId(),
                         new Member(
@@ -207,7 +223,7 @@ public final class Brokers {
                                 each.clientAddress(),
                                 side,
                                 reply.address(),
-                                topics,
+                                subscriptions,
                                 body.path("messageModel").asText().equals("BROADCASTING"),
                                 body.path("consumeType").asText().equals("CONSUME_POP")));
             }
@@ -222,7 +238,7 @@ public final class Brokers {
             if (reply.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
                 return Optional.empty();
             }
-            for (Map.Entry<String, JsonNode> group : reply.json().path("data").properties()) {
+            for (Map.Entry<String, JsonNode> group : reply.table("data").properties()) {
                 for (JsonNode each : group.getValue()) {
                     Client client =
                             new Client(
@@ -247,8 +263,47 @@ public final class Brokers {
     public Map<MessageQueue, TopicOffset> queues(String topic) {
         Map<MessageQueue, TopicOffset> queues = new LinkedHashMap<>();
         callHolders(() -> request(RequestCode.GET_TOPIC_STATS_INFO).add("topic", topic))
-                .forEach(reply -> queues.putAll(reply.decode(TopicStatsTable::decode).queues()));
+                .forEach(
+                        reply ->
+                                queues.putAll(
+                                        reply.decode("offsetTable", TopicStatsTable::decode)
+                                                .queues()));
         return queues;
+    }
+
+    /** Reads messages without a filter, and commits nothing. The caller checks the reply. */
+    public Reply pull(MessageQueue queue, long offset, int messages) {
+        return call(
+                queue,
+                request(RequestCode.PULL_MESSAGE)
+                        .add("consumerGroup", READER)
+                        .add("queueOffset", offset)
+                        .add("maxMsgNums", messages)
+                        .add("sysFlag", PULL_WITH_SUBSCRIPTION)
+                        .add("commitOffset", 0)
+                        .add("suspendTimeoutMillis", 0)
+                        .add("subscription", "*")
+                        .add("subVersion", 0)
+                        .add("expressionType", "TAG"));
+    }
+
+    /** Returns a broker's settings under RocketMQ's keys. Some of their values are secret. */
+    public Map<String, String> settings(String broker) {
+        return settings.get(broker, this::readSettings);
+    }
+
+    private Map<String, String> readSettings(String broker) {
+        Reply reply =
+                call(
+                        Objects.requireNonNull(masters.get(broker)),
+                        request(RequestCode.GET_BROKER_CONFIG));
+        Map<String, String> values = new HashMap<>();
+        new String(reply.checked().body(), UTF_8)
+                .lines()
+                .map(line -> line.split("=", 2))
+                .filter(parts -> parts.length == 2)
+                .forEach(parts -> values.put(parts[0].strip(), parts[1].strip()));
+        return values;
     }
 
     public long messages(String topic) {
@@ -256,7 +311,7 @@ public final class Brokers {
     }
 
     /** Returns a group's committed offsets. A queue without one is absent, or has 0. */
-    Map<MessageQueue, Long> offsets(String group, String topic) {
+    Map<MessageQueue, Long> offsets(String group, String topic, Set<MessageQueue> queues) {
         Map<MessageQueue, Long> offsets = new HashMap<>();
         for (Reply reply :
                 callHolders(
@@ -267,6 +322,12 @@ public final class Brokers {
             reply.decode(ConsumeStats::decode)
                     .queues()
                     .forEach((queue, progress) -> offsets.put(queue, progress.consumerOffset()));
+        }
+        if (side == Side.ROCKETMQ) {
+            // RocketMQ omits a topic from the statistics while the group's heartbeats name others.
+            for (MessageQueue queue : queues) {
+                offsets.computeIfAbsent(queue, _ -> offset(group, queue).orElse(0));
+            }
         }
         return offsets;
     }
@@ -280,6 +341,7 @@ public final class Brokers {
                                 .add("consumerGroup", group)
                                 .add("setZeroIfNotFound", false));
         return reply.code() == ResponseCode.QUERY_NOT_FOUND
+                        || reply.code() == ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST
                 ? OptionalLong.empty()
                 : OptionalLong.of(reply.number("offset"));
     }

@@ -46,27 +46,33 @@ public final class Findings {
      * Adds a risk for the clients that have not joined, and for producers that cannot be listed.
      */
     public void requireJoined(Survey survey, Map<Client, Boolean> clients) {
-        List<String> behind =
+        List<Client> behind =
                 clients.entrySet().stream()
                         .filter(each -> !each.getValue())
-                        .map(each -> each.getKey().group() + " (" + each.getKey().clientId() + ")")
+                        .map(Map.Entry::getKey)
                         .toList();
         if (!behind.isEmpty()) {
-            risk(
-                    Text.of(
-                            "MIGRATION_CLIENTS_BEHIND",
-                            "These clients still use the old name servers, or have not reached"
-                                    + " Waystation's brokers yet: {0}. Change their name-server"
-                                    + " address, and allow a minute for their heartbeat",
-                            brief(behind)));
+            risk(clientsBehind(behind));
         }
         if (survey.at(Side.ROCKETMQ).producers().isEmpty()) {
-            risk(
-                    Text.of(
-                            "MIGRATION_PRODUCERS_UNKNOWN",
-                            "This version of RocketMQ cannot list its producers. Check that none"
-                                    + " uses the old name servers, then force the change"));
+            risk(producersUnknown());
         }
+    }
+
+    public static Text clientsBehind(List<Client> clients) {
+        return Text.of(
+                "MIGRATION_CLIENTS_BEHIND",
+                "These clients still use the old name servers, or have not reached"
+                        + " Waystation's brokers yet: {0}. Change their name-server"
+                        + " address, and allow a minute for their heartbeat",
+                brief(clients.stream().map(Client::label).toList()));
+    }
+
+    public static Text producersUnknown() {
+        return Text.of(
+                "MIGRATION_PRODUCERS_UNKNOWN",
+                "This version of RocketMQ cannot list its producers. Check that none"
+                        + " uses the old name servers, then force the change");
     }
 
     /** Adds an obstacle for each broker name that both sides use. */

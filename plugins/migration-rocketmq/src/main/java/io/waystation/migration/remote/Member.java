@@ -4,13 +4,12 @@ import io.waystation.migration.state.Side;
 import io.waystation.wire.body.MessageQueue;
 
 import java.util.Map;
-import java.util.Set;
 
 /**
  * A connected consumer.
  *
  * @param broker the address of a broker that can relay requests to it
- * @param topics what its group subscribes to
+ * @param subscriptions the filter expression of each topic that its group's heartbeats name
  */
 public record Member(
         String group,
@@ -18,9 +17,16 @@ public record Member(
         String address,
         Side side,
         String broker,
-        Set<String> topics,
+        Map<String, String> subscriptions,
         boolean broadcasting,
         boolean pop) {
+
+    /**
+     * Returns whether it chooses its own queues, as a lite pull consumer with {@code assign} does.
+     */
+    public boolean assignsItself() {
+        return subscriptions.isEmpty();
+    }
 
     /**
      * What a consumer says about itself.

@@ -1,5 +1,7 @@
 package io.waystation.migration.remote;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -89,6 +91,26 @@ public record Reply(
         }
     }
 
+    /**
+     * Returns an object in a JSON body. Throws FAILED if it is absent, which is not the same as
+     * empty.
+     */
+    public JsonNode table(String field) {
+        JsonNode table = json().path(field);
+        if (!table.isObject()) {
+            throw malformed();
+        }
+        return table;
+    }
+
+    /** Like {@link #decode}, for a decoder that would take an absent field to be empty. */
+    <T> T decode(String field, Function<byte[], T> decoder) {
+        if (!new String(checked().body, UTF_8).contains('"' + field + '"')) {
+            throw malformed();
+        }
+        return decode(decoder);
+    }
+
     public long number(String field) {
         try {
             return Long.parseLong(checked().fields.getOrDefault(field, ""));
@@ -97,7 +119,8 @@ public record Reply(
         }
     }
 
-    private ManagementException malformed() {
+    /** Returns the error for a response that makes no sense. */
+    public ManagementException malformed() {
         return Reason.FAILED.because(
                 "MIGRATION_MALFORMED",
                 "{0} sent a response that cannot be read. Check that it runs RocketMQ 4.9 or 5",

@@ -8,15 +8,12 @@ import io.waystation.wire.RequestCode;
 import io.waystation.wire.WireException;
 import io.waystation.wire.body.ConsumerRunningInfo;
 import io.waystation.wire.body.MessageQueue;
-import io.waystation.wire.body.TopicOffset;
-import io.waystation.wire.message.Names;
 
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -34,6 +31,7 @@ public final class Survey {
     private final Brokers waystation;
     private final Memo<Member, Optional<Member.Report>> reports = new Memo<>();
     private final Memo<Brokers, Set<String>> groupNames = new Memo<>();
+    private final Memo<Brokers, List<Member>> selfAssigning = new Memo<>();
 
     public Survey(Brokers rocketMq, Brokers waystation) {
         this.rocketMq = rocketMq;
@@ -55,6 +53,14 @@ public final class Survey {
     public Set<String> subscribers(String topic) {
         Set<String> groups = new TreeSet<>(rocketMq.subscribers(topic));
         groups.addAll(waystation.subscribers(topic));
+        // A consumer that assigns its own queues has no offsets until its first commit.
+        selfAssigning
+                .get(
+                        rocketMq,
+                        _ -> sourceConsumers().stream().filter(Member::assignsItself).toList())
+                .stream()
+                .filter(member -> topicsOf(member).contains(topic))
+                .forEach(member -> groups.add(member.group()));
         return groups;
     }
 
@@ -67,11 +73,36 @@ public final class Survey {
                 .toList();
     }
 
+    /** Returns the connected consumers that read a topic, or may read it without naming it. */
     public List<Member> consumers(String topic) {
         return subscribers(topic).stream()
                 .flatMap(group -> members(group).stream())
-                .filter(member -> member.topics().contains(topic))
+                .filter(member -> mayRead(member, topic))
                 .toList();
+    }
+
+    private static boolean mayRead(Member member, String topic) {
+        return member.assignsItself() || member.subscriptions().containsKey(topic);
+    }
+
+    /** Returns the groups that have offsets in a topic, but none of its {@link #consumers}. */
+    public List<String> absentGroups(String topic) {
+        return subscribers(topic).stream()
+                .filter(
+                        group ->
+                                members(group).stream().noneMatch(member -> mayRead(member, topic)))
+                .toList();
+    }
+
+    /** Returns the topics that a consumer names in its heartbeats or, failing that, when asked. */
+    public Set<String> topicsOf(Member member) {
+        if (!member.assignsItself()) {
+            return member.subscriptions().keySet();
+        }
+        return report(member).stream()
+                .flatMap(report -> report.offsets().keySet().stream())
+                .map(MessageQueue::topic)
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     public boolean reaches(Member member, Side side) {
@@ -86,7 +117,8 @@ public final class Survey {
                 .toList();
     }
 
-    private Set<String> sourceGroups() {
+    /** Returns the names of the consumer groups that RocketMQ defines. */
+    public Set<String> sourceGroups() {
         return groupNames.get(rocketMq, Brokers::groups);
     }
 
@@ -169,67 +201,6 @@ public final class Survey {
     }
 
     public Backlog backlog(Side side, String topic) {
-        Map<MessageQueue, TopicOffset> queues = at(side).queues(topic);
-        Map<String, Long> lags = new TreeMap<>();
-        Set<String> unknown = new TreeSet<>();
-        for (String group : lag(queues, Map.of()) == 0 ? Set.<String>of() : readers(side, topic)) {
-            List<Member> members = members(group);
-            if (members.stream().noneMatch(Member::broadcasting)) {
-                lags.put(group, lag(queues, at(side).offsets(group, topic)));
-                continue;
-            }
-            // Broadcasting consumers keep their offsets to themselves.
-            for (Member member : members) {
-                report(member)
-                        .ifPresentOrElse(
-                                report ->
-                                        lags.merge(group, lag(queues, report.offsets()), Math::max),
-                                () -> unknown.add(group));
-            }
-        }
-        lags.values().removeIf(lag -> lag == 0);
-        return new Backlog(
-                lags, unknown, queues.values().stream().mapToLong(TopicOffset::maxOffset).sum());
-    }
-
-    /** Returns the groups that have yet to read whatever arrives in a topic on one side. */
-    private Set<String> readers(Side side, String topic) {
-        Set<String> groups = new TreeSet<>(at(side).subscribers(topic));
-        if (side == Side.ROCKETMQ) {
-            // A promoted slave may lack a group's offsets, which must not count as drained.
-            waystation.subscribers(topic).stream()
-                    .filter(group -> !groups.contains(group) && sourceGroups().contains(group))
-                    .forEach(groups::add);
-        }
-        // A restarted broker has forgotten its broadcasting consumers, but the other side has not.
-        consumers(topic).stream()
-                .filter(Member::broadcasting)
-                .map(Member::group)
-                .forEach(groups::add);
-        if (!Names.isRetryTopic(topic)) {
-            groups.removeIf(group -> hasUnsubscribed(group, topic));
-        } else if (groups.isEmpty()) {
-            groups.add(topic.substring(Names.RETRY_PREFIX.length()));
-        }
-        return groups;
-    }
-
-    /** Returns whether a group is running, but no longer consumes a topic. */
-    public boolean hasUnsubscribed(String group, String topic) {
-        List<Member> members = members(group);
-        return !members.isEmpty()
-                && members.stream().noneMatch(member -> member.topics().contains(topic));
-    }
-
-    private static long lag(
-            Map<MessageQueue, TopicOffset> queues, Map<MessageQueue, Long> offsets) {
-        long lag = 0;
-        for (Map.Entry<MessageQueue, TopicOffset> queue : queues.entrySet()) {
-            long next =
-                    Math.max(
-                            queue.getValue().minOffset(), offsets.getOrDefault(queue.getKey(), 0L));
-            lag += Math.max(0, queue.getValue().maxOffset() - next);
-        }
-        return lag;
+        return new BacklogReader(this, side, topic).read();
     }
 }

@@ -86,20 +86,39 @@ public final class MergedRoutes implements RouteOverlay {
                             here,
                             both -> isSplit ? both.at(Placement.INITIAL) : both.union()));
         }
+        if (topic.endsWith(Names.REPLY_SUFFIX)) {
+            return replyRoute(migration, topic, here, own.apply(Names.TRACE_TOPIC));
+        }
         if (here.isEmpty()) {
             return Optional.of(
                     source.find(topic)
                             .thenApply(
                                     route -> route.orElseThrow(() -> SourceRoutes.noRoute(topic))));
         }
-        if (topic.endsWith(Names.REPLY_SUFFIX)
-                && migration.topics().values().stream()
-                        .anyMatch(each -> !each.settledAt(Side.WAYSTATION))) {
-            // A reply must pass a broker that knows the requester, which may not have joined.
-            return Optional.of(
-                    source.findIfAlive(topic).thenApply(route -> route.orElseGet(here::get)));
-        }
         return Optional.empty();
+    }
+
+    /**
+     * A reply must pass a broker that knows the requester, which may not have joined. The route
+     * also lists this cluster's brokers, or a producer that only replies could never join.
+     */
+    private Optional<CompletableFuture<byte[]>> replyRoute(
+            Migration migration, String topic, Optional<byte[]> here, Optional<byte[]> ownBrokers) {
+        if (here.isPresent()
+                && migration.topics().values().stream()
+                        .allMatch(each -> each.settledAt(Side.WAYSTATION))) {
+            return Optional.empty();
+        }
+        SourceRoutes source = source(migration);
+        return Optional.of(
+                merge(
+                        topic,
+                        here.isEmpty() ? source.find(topic) : source.findIfAlive(topic),
+                        here.or(() -> ownBrokers),
+                        both ->
+                                here.isPresent() && both.rocketMq().queues().isEmpty()
+                                        ? both.union()
+                                        : both.at(Placement.INITIAL)));
     }
 
     /**

@@ -20,7 +20,7 @@ record RouteMerge(TopicRouteData rocketMq, TopicRouteData waystation) {
 
     /** Returns the route of a migrating topic. */
     TopicRouteData at(Placement placement) {
-        return merge(placement.writer(), placement::reads, side -> side == placement.writer());
+        return merge(placement.writer(), placement::offers, side -> side == placement.writer());
     }
 
     /** Returns all queues of both sides. */

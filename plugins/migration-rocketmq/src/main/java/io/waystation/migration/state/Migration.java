@@ -38,13 +38,20 @@ public record Migration(
         return new Migration(source, brokers, next, splitGroups, copied);
     }
 
+    /** Adds the names of brokers that RocketMQ has gained. */
+    public Migration withBrokers(Set<String> names) {
+        Set<String> next = new TreeSet<>(brokers);
+        next.addAll(names);
+        return new Migration(source, next, topics, splitGroups, copied);
+    }
+
     public Migration withSplitGroups(Set<String> groups) {
         return new Migration(source, brokers, topics, groups, copied);
     }
 
     public Migration withCopied(String queue, long nextOffset) {
         Map<String, Long> next = new TreeMap<>(copied);
-        next.merge(queue, nextOffset, Math::max);
+        next.put(queue, nextOffset);
         return new Migration(source, brokers, topics, splitGroups, next);
     }
 }

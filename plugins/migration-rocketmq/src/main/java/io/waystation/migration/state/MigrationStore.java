@@ -92,9 +92,9 @@ public final class MigrationStore {
                         Placement found = now.placement(topic);
                         boolean hasOnlySettled =
                                 !before.pending()
-                                        && found.equals(before.next(found.sinceMs()))
+                                        && found.isSameStage(before.next(found.sinceMs()))
                                         && found.settledAt(Side.WAYSTATION);
-                        if (!found.equals(before) && !hasOnlySettled) {
+                        if (!found.isSameStage(before) && !hasOnlySettled) {
                             throw changed();
                         }
                     }
@@ -106,10 +106,13 @@ public final class MigrationStore {
     public void remove(Migration seen) {
         documents.change(
                 now -> {
-                    if (!STORED.read(now)
-                            .orElseThrow(MigrationStore::notStarted)
-                            .topics()
-                            .equals(seen.topics())) {
+                    Migration found = STORED.read(now).orElseThrow(MigrationStore::notStarted);
+                    if (!found.topics().keySet().equals(seen.topics().keySet())
+                            || !found.topics().keySet().stream()
+                                    .allMatch(
+                                            topic ->
+                                                    found.placement(topic)
+                                                            .isSameStage(seen.placement(topic)))) {
                         throw changed();
                     }
                     return STORED.removal();

@@ -4,11 +4,14 @@ import com.vaadin.flow.component.Component;
 import com.vaadin.flow.component.HasHelper;
 import com.vaadin.flow.component.HasLabel;
 import com.vaadin.flow.component.checkbox.Checkbox;
+import com.vaadin.flow.component.checkbox.CheckboxGroup;
+import com.vaadin.flow.component.checkbox.CheckboxGroupVariant;
 import com.vaadin.flow.component.html.ListItem;
 import com.vaadin.flow.component.html.UnorderedList;
 import com.vaadin.flow.component.textfield.TextField;
 
 import io.waystation.migration.Migrations;
+import io.waystation.migration.finish.End;
 import io.waystation.migration.finish.Ending;
 import io.waystation.migration.move.Move;
 import io.waystation.migration.move.MovePlan;
@@ -62,13 +65,28 @@ record MigrationForms(ConsoleView view) {
     void end(Side kept) {
         Migrations migrations = view.operator().feature(Migrations.class);
         Checkbox force = field(new Checkbox(), "force");
-        new PlanForm(view, kept == Side.WAYSTATION ? "finish-migration" : "cancel-migration", force)
+        CheckboxGroup<String> waive =
+                choices(
+                        "waive",
+                        migrations
+                                .previewEnd(new End.Request(kept, false, List.of()))
+                                .blockers()
+                                .stream()
+                                .map(Ending.Blocker::name)
+                                .toList());
+        new PlanForm(
+                        view,
+                        kept == Side.WAYSTATION ? "finish-migration" : "cancel-migration",
+                        waive,
+                        force)
                 .open(
                         () -> {
-                            boolean isForced = force.getValue();
+                            End.Request request =
+                                    new End.Request(
+                                            kept, force.getValue(), List.copyOf(waive.getValue()));
                             return new PlanForm.Request<>(
-                                    () -> plan(kept, migrations.previewEnd(kept, isForced)),
-                                    () -> endCompletely(migrations, kept, isForced));
+                                    () -> plan(kept, migrations.previewEnd(request)),
+                                    () -> endCompletely(migrations, request));
                         },
                         ending ->
                                 new Form(view, view.getTranslation("migration.ended"))
@@ -88,12 +106,21 @@ record MigrationForms(ConsoleView view) {
                 ending.obstacles());
     }
 
-    private static Ending endCompletely(Migrations migrations, Side kept, boolean force) {
-        Ending ending = migrations.end(kept, force);
+    private static Ending endCompletely(Migrations migrations, End.Request request) {
+        Ending ending = migrations.end(request);
         while (!ending.ended()) {
-            ending = migrations.end(kept, force);
+            ending = migrations.end(request);
         }
         return ending;
+    }
+
+    /** Returns a field with one checkbox for each name, which is hidden if there are none. */
+    static CheckboxGroup<String> choices(String name, List<String> names) {
+        CheckboxGroup<String> group = field(new CheckboxGroup<>(), name);
+        group.addThemeVariants(CheckboxGroupVariant.LUMO_VERTICAL);
+        group.setItems(names);
+        group.setVisible(!names.isEmpty());
+        return group;
     }
 
     static UnorderedList notes(List<Text> notes) {

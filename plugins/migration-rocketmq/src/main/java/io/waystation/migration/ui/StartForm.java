@@ -3,6 +3,7 @@ package io.waystation.migration.ui;
 import static io.waystation.migration.ui.MigrationForms.field;
 
 import com.vaadin.flow.component.checkbox.Checkbox;
+import com.vaadin.flow.component.checkbox.CheckboxGroup;
 import com.vaadin.flow.component.formlayout.FormLayout;
 import com.vaadin.flow.component.html.Paragraph;
 import com.vaadin.flow.component.textfield.Autocomplete;
@@ -13,6 +14,8 @@ import com.vaadin.flow.component.textfield.TextField;
 
 import io.waystation.migration.Migrations;
 import io.waystation.migration.assess.Assessment;
+import io.waystation.migration.assess.Assessment.SettingDifference;
+import io.waystation.migration.assess.Start;
 import io.waystation.migration.state.Source;
 import io.waystation.spi.text.Text;
 import io.waystation.webapp.ui.ConsoleView;
@@ -21,6 +24,7 @@ import io.waystation.webapp.ui.ErrorMessages;
 import io.waystation.webapp.ui.Form;
 import io.waystation.webapp.ui.RestartScreen;
 
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** The dialogs that ask for the source, show its assessment, and start the migration. */
@@ -72,23 +76,38 @@ final class StartForm {
     }
 
     private void assess(Source source) {
-        Assessment assessment = migrations.assess(source, acl.content(), false);
+        Assessment assessment =
+                migrations.assess(new Start.Request(source, acl.content(), List.of(), false));
         if (!assessment.sharedNames().isEmpty()) {
             offerRename(source, assessment.sharedNames().getFirst());
             return;
         }
         Checkbox force = field(new Checkbox(), "force");
         force.setVisible(!assessment.obstacles().isEmpty());
+        CheckboxGroup<String> adopt =
+                MigrationForms.choices(
+                        "adopt",
+                        assessment.settings().stream()
+                                .filter(SettingDifference::adoptable)
+                                .map(SettingDifference::key)
+                                .toList());
         report("migration.assessment", assessment)
-                .with(force)
-                .open("button.start-migration", () -> start(source, force.getValue()));
+                .with(adopt, force)
+                .open(
+                        "button.start-migration",
+                        () ->
+                                start(
+                                        new Start.Request(
+                                                source,
+                                                acl.content(),
+                                                List.copyOf(adopt.getValue()),
+                                                force.getValue())));
     }
 
-    private void start(Source source, boolean force) {
-        String aclFile = acl.content();
+    private void start(Start.Request request) {
         CompletableFuture<Assessment> result = new CompletableFuture<>();
         view.inBackground(
-                () -> result.complete(migrations.start(source, aclFile, force)),
+                () -> result.complete(migrations.start(request)),
                 () -> {
                     report("migration.started", result.resultNow()).show("migration.close");
                     view.refresh();

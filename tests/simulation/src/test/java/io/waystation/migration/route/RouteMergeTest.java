@@ -3,6 +3,7 @@ package io.waystation.migration.route;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.waystation.migration.state.Placement;
+import io.waystation.migration.state.Placement.SourceQueues;
 import io.waystation.migration.state.Placement.Stage;
 import io.waystation.migration.state.Side;
 import io.waystation.wire.body.BrokerData;
@@ -53,6 +54,22 @@ final class RouteMergeTest {
         assertEquals(writes, having(merged, QueueData.PERM_WRITE));
         assertEquals(reads, having(merged, QueueData.PERM_READ));
         assertEquals(writes + ":4", merged.orderTopicConf());
+        assertEquals(2, merged.brokers().size());
+    }
+
+    @Test
+    void stillListsTheBrokersOfWithdrawnQueues() {
+        TopicRouteData merged =
+                both.at(
+                        new Placement(
+                                Side.WAYSTATION,
+                                Stage.SETTLED,
+                                false,
+                                false,
+                                1,
+                                SourceQueues.WITHDRAWN));
+
+        assertEquals("new", having(merged, QueueData.PERM_READ));
         assertEquals(2, merged.brokers().size());
     }
 

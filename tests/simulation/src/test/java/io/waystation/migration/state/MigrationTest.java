@@ -7,10 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.waystation.controller.DocumentType;
 import io.waystation.controller.KeyValues;
 import io.waystation.management.ManagementException;
+import io.waystation.migration.state.Placement.SourceQueues;
 import io.waystation.migration.state.Placement.Stage;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.List;
@@ -37,6 +39,24 @@ final class MigrationTest {
                 migration.placement("orders"));
         assertEquals(values, MigrationStore.STORED.changes(migration));
         assertFalse(migration.toString().contains("secret"));
+    }
+
+    /** The stored format of feature level 5. */
+    @ParameterizedTest
+    @CsvSource({"1, WITHDRAWN", "2, KEPT"})
+    void storesWhatHasBecomeOfTheSourceQueues(int stored, SourceQueues queues) {
+        Map<String, String> values =
+                Map.of(
+                        DocumentType.MIGRATION.key(),
+                        STORED.replace(
+                                "\"BARRIER\",true,false,7", "\"SETTLED\",true,false,7," + stored));
+        Migration migration =
+                MigrationStore.STORED.read(new KeyValues(1, values, List.of())).orElseThrow();
+
+        assertEquals(
+                new Placement(Side.WAYSTATION, Stage.SETTLED, true, false, 7, queues),
+                migration.placement("orders"));
+        assertEquals(values, MigrationStore.STORED.changes(migration));
     }
 
     @ParameterizedTest

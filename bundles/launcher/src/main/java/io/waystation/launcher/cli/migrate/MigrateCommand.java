@@ -11,6 +11,8 @@ import io.waystation.launcher.cli.Request;
 import io.waystation.launcher.cli.RequestCommand;
 import io.waystation.launcher.home.StartException;
 
+import org.jspecify.annotations.Nullable;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -154,6 +156,16 @@ public final class MigrateCommand extends CommandGroup {
         boolean force;
     }
 
+    /** An end of the migration, whose blockers have names. */
+    abstract static class Ending extends Checked {
+        @Option(
+                names = "--waive",
+                split = ",",
+                paramLabel = "BLOCKER",
+                description = "Accepts only the named blockers. --dry-run lists their names.")
+        @Nullable List<String> waive;
+    }
+
     /** A switch or rollback, which returns once the name servers send producers to the target. */
     abstract static class Move extends Checked {
         private static final Duration POLL = Duration.ofSeconds(1);
@@ -235,10 +247,10 @@ public final class MigrateCommand extends CommandGroup {
     @Command(
             name = "finish",
             description =
-                    "Copies the dead letters, stops serving RocketMQ's routes, and says what"
+                    "Copies the unread dead letters, stops serving RocketMQ's routes, and says what"
                             + " remains there.")
     @Request(route = "POST /migration/finish")
-    static final class Finish extends Checked {
+    static final class Finish extends Ending {
         @Override
         public void run(ApiClient client) {
             long deadLetters = 0;
@@ -264,7 +276,7 @@ public final class MigrateCommand extends CommandGroup {
             name = "cancel",
             description = "Ends a migration whose topics and applications are back at RocketMQ.")
     @Request(route = "POST /migration/cancel")
-    static final class Cancel extends Checked {
+    static final class Cancel extends Ending {
         @Override
         protected void show(JsonNode ending) {
             report(this, ending);

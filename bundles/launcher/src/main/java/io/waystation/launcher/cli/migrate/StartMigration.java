@@ -74,13 +74,24 @@ final class StartMigration extends ConsoleCommand {
     private int routeRefreshSeconds;
 
     @Option(
+            names = "--adopt",
+            split = ",",
+            paramLabel = "SETTING",
+            description =
+                    "Saves RocketMQ's values of these settings on all nodes. --dry-run lists those"
+                            + " that differ.")
+    private @Nullable List<String> adopt;
+
+    @Option(
             names = "--dry-run",
             description = "Only assesses RocketMQ. Exits with 1 if the start would be refused.")
     private boolean isDryRun;
 
     @Option(
             names = "--force",
-            description = "Starts even if topics of the same name have messages here.")
+            description =
+                    "Starts even if topics of the same name have messages here, or a broker of"
+                            + " RocketMQ has disappeared.")
     private boolean force;
 
     @Override
@@ -116,6 +127,9 @@ final class StartMigration extends ConsoleCommand {
                                 force,
                                 "preview",
                                 isDryRun));
+        if (adopt != null) {
+            request.put("adopt", adopt);
+        }
         try {
             if (keys != null) {
                 Credentials credentials = Credentials.read(keys);
