@@ -49,6 +49,7 @@ import java.util.stream.Stream;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class MigrationBlockersTest {
+    private static final int UPDATE_BROKER_CONFIG = 25;
     private static final String LEVELS = "1s 10m " + "1s ".repeat(16) + "1h";
 
     @AutoClose
@@ -211,11 +212,7 @@ final class MigrationBlockersTest {
         send("archive", 2);
         send("tagged", 2);
         commitThere("retired", "archive", 1);
-        call(
-                migration.source.brokerAddress(),
-                RequestCode.DELETE_SUBSCRIPTIONGROUP,
-                Map.of("groupName", "retired", "cleanOffset", "false"),
-                "");
+        deleteThere("retired");
         try (RocketClient client = migration.joined()) {
             client.subscribed("picky", "tagged", "TagA");
             client.pushConsumer(PushOptions.of("pins", "pinned").commitEveryMs(200), _ -> true);
@@ -348,6 +345,18 @@ final class MigrationBlockersTest {
                 Map.of(),
                 "{\"groupName\":\"" + group + "\"}");
         commit(migration.source.brokerAddress(), group, topic, offset);
+    }
+
+    /** Keeps the offsets. RocketMQ 5.5.0 recreates a group while deleting it, if it may. */
+    private void deleteThere(String group) {
+        String broker = migration.source.brokerAddress();
+        call(broker, UPDATE_BROKER_CONFIG, Map.of(), "autoCreateSubscriptionGroup=false");
+        call(
+                broker,
+                RequestCode.DELETE_SUBSCRIPTIONGROUP,
+                Map.of("groupName", group, "cleanOffset", "false"),
+                "");
+        call(broker, UPDATE_BROKER_CONFIG, Map.of(), "autoCreateSubscriptionGroup=true");
     }
 
     private static void commit(String broker, String group, String topic, long offset) {
