@@ -23,7 +23,7 @@ public record Ending(
     /**
      * A reason not to end the migration.
      *
-     * @param name what a request passes as {@code waive}, such as {@code backlog:orders:billing}
+     * @param name what a request names to waive it, such as {@code backlog:orders:billing}
      */
     public record Blocker(String name, Text reason, boolean waived) {}
 }
