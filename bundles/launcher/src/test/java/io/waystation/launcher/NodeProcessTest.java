@@ -356,8 +356,15 @@ class NodeProcessTest {
 
     @Test
     void refusesABrokerWithoutANameServer(@TempDir Path other) throws IOException {
-        Path broker = SampleBundle.named("sample.broker", "1.0.0").header("Waystation-Role", "broker").writeTo(other);
-        NodeProcess run = NodeProcess.inJvm(InstalledTree.in(other, List.of(broker)), home, "node.roles=broker,console");
+        Path broker =
+                SampleBundle.named("sample.broker", "1.0.0")
+                        .header("Waystation-Role", "broker")
+                        .writeTo(other);
+        NodeProcess run =
+                NodeProcess.inJvm(
+                        InstalledTree.in(other, List.of(broker)),
+                        home,
+                        "node.roles=broker,console");
 
         assertEquals(1, run.exitCode());
         assertTrue(run.err().contains("the broker role requires the nameserver role"), run::err);

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 
@@ -30,8 +31,9 @@ final class MemberNamesTest {
 
     @AfterEach
     void stop() throws IOException {
-        members.forEach(
-                member -> member.thenAccept(each -> each.getLifecycleService().terminate()));
+        members.stream()
+                .filter(member -> member.state() == Future.State.SUCCESS)
+                .forEach(member -> member.resultNow().getLifecycleService().terminate());
         for (RecordingProxy record : records) {
             record.close();
         }

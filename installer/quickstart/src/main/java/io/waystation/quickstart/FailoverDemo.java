@@ -14,15 +14,16 @@ import org.apache.rocketmq.remoting.exception.RemotingException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Sends with RocketMQ's producer at its default settings while a command kills a node, and then
- * reads the topic. Exits with code 1 if an acknowledged message is missing.
+ * Sends and receives with RocketMQ's client at its default settings while a command kills a node.
+ * Exits with code 1 if an acknowledged message is missing.
  *
  * <p>Arguments: {@code <name servers> <empty topic> <command>...}.
  */
@@ -34,7 +35,8 @@ public final class FailoverDemo {
 
     private final String nameServers;
     private final String topic;
-    private final Set<String> unreceived = ConcurrentHashMap.newKeySet();
+    private final Set<String> acknowledged = new HashSet<>();
+    private final BlockingQueue<String> received = new LinkedBlockingQueue<>();
 
     private FailoverDemo(String nameServers, String topic) {
         this.nameServers = nameServers;
@@ -47,17 +49,25 @@ public final class FailoverDemo {
             System.exit(2);
         }
         FailoverDemo demo = new FailoverDemo(args[0], args[1]);
-        demo.sendAround(Arrays.asList(args).subList(2, args.length));
-        System.exit(demo.receive() ? 0 : 1);
+        DefaultMQPushConsumer consumer = demo.startConsumer();
+        boolean isComplete;
+        try {
+            demo.sendAround(Arrays.asList(args).subList(2, args.length));
+            isComplete = demo.awaitAcknowledged();
+        } finally {
+            consumer.shutdown();
+        }
+        System.exit(isComplete ? 0 : 1);
     }
 
-    private void sendAround(List<String> kill) throws MQClientException, IOException, InterruptedException {
+    private void sendAround(List<String> kill)
+            throws MQClientException, IOException, InterruptedException {
         DefaultMQProducer producer = new DefaultMQProducer("failover-producer");
         producer.setNamesrvAddr(nameServers);
         producer.start();
         try {
             send(producer, 0, SENT_BEFORE_KILL);
-            int before = unreceived.size();
+            int before = acknowledged.size();
             Process killer = new ProcessBuilder(kill).inheritIO().start();
             int sent = SENT_BEFORE_KILL;
             long slowestMs = 0;
@@ -69,8 +79,9 @@ public final class FailoverDemo {
             }
             slowestMs = Math.max(slowestMs, send(producer, sent, sent + MESSAGES));
             System.out.printf(
-                    "   during and after the kill, %d of %d sends succeeded; the slowest took %d ms%n",
-                    unreceived.size() - before, sent + MESSAGES - SENT_BEFORE_KILL, slowestMs);
+                    "   during and after the kill, %d of %d sends succeeded; the slowest took %d"
+                            + " ms%n",
+                    acknowledged.size() - before, sent + MESSAGES - SENT_BEFORE_KILL, slowestMs);
         } finally {
             producer.shutdown();
         }
@@ -85,9 +96,13 @@ public final class FailoverDemo {
             try {
                 Message message = new Message(topic, body.getBytes(StandardCharsets.UTF_8));
                 if (producer.send(message).getSendStatus() == SendStatus.SEND_OK) {
-                    unreceived.add(body);
+                    acknowledged.add(body);
                 }
-            } catch (MQClientException | MQBrokerException | RemotingException e) {
+            } catch (MQClientException
+                    | MQBrokerException
+                    | RemotingException
+                    | IllegalStateException e) {
+                // The client throws the last of these if a name server times out.
                 System.out.printf("   send %d failed: %s%n", number, e.getClass().getSimpleName());
             }
             slowestNs = Math.max(slowestNs, System.nanoTime() - startNs);
@@ -96,30 +111,37 @@ public final class FailoverDemo {
         return TimeUnit.NANOSECONDS.toMillis(slowestNs);
     }
 
-    private boolean receive() throws MQClientException, InterruptedException {
-        int acknowledged = unreceived.size();
-        CountDownLatch missing = new CountDownLatch(acknowledged);
+    private DefaultMQPushConsumer startConsumer() throws MQClientException {
         DefaultMQPushConsumer consumer = new DefaultMQPushConsumer("failover-consumer");
         consumer.setNamesrvAddr(nameServers);
         consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
         consumer.subscribe(topic, "*");
         MessageListenerConcurrently listener =
                 (messages, context) -> {
-                    messages.stream()
-                            .map(message -> new String(message.getBody(), StandardCharsets.UTF_8))
-                            .filter(unreceived::remove)
-                            .forEach(body -> missing.countDown());
+                    messages.forEach(
+                            message ->
+                                    received.add(
+                                            new String(message.getBody(), StandardCharsets.UTF_8)));
                     return ConsumeConcurrentlyStatus.CONSUME_SUCCESS;
                 };
         consumer.registerMessageListener(listener);
         consumer.start();
-        try {
-            boolean hasAll = missing.await(RECEIVE_TIMEOUT_S, TimeUnit.SECONDS);
-            System.out.printf(
-                    "   %d of %d acknowledged messages were received%n", acknowledged - unreceived.size(), acknowledged);
-            return hasAll && acknowledged > 0;
-        } finally {
-            consumer.shutdown();
+        return consumer;
+    }
+
+    /** The consumer learns of the new master at its next route refresh, within 30 s. */
+    private boolean awaitAcknowledged() throws InterruptedException {
+        Set<String> missing = new HashSet<>(acknowledged);
+        while (!missing.isEmpty()) {
+            String body = received.poll(RECEIVE_TIMEOUT_S, TimeUnit.SECONDS);
+            if (body == null) {
+                break;
+            }
+            missing.remove(body);
         }
+        System.out.printf(
+                "   %d of %d acknowledged messages were received%n",
+                acknowledged.size() - missing.size(), acknowledged.size());
+        return missing.isEmpty() && !acknowledged.isEmpty();
     }
 }

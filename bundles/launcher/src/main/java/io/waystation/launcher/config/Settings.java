@@ -132,10 +132,13 @@ public record Settings(
                     + " (see 'waystation help import rocketmq')";
         }
         if (key.startsWith("group.") || isDeclared(Scope.CLUSTER, key)) {
-            return key + " applies to the whole cluster; remove it from here, and use 'waystation config set'";
+            return key
+                    + " applies to the whole cluster; remove it from here, and use 'waystation"
+                    + " config set'";
         }
         if (isDeclared(Scope.GROUP, key)) {
-            return "%1$s is a broker group's option; use 'waystation config set group.NAME.%1$s=VALUE'".formatted(key);
+            return "%1$s is a broker group's option; use 'waystation config set group.NAME.%1$s=VALUE'"
+                    .formatted(key);
         }
         if (isDeclared(Scope.CONSOLE, key)) {
             return key + " applies to the whole cluster; set it under Settings in the console";

@@ -289,7 +289,8 @@ public final class Node {
         }
         if (roles.contains(Role.BROKER) && !settings.roles().contains(Role.NAMESERVER)) {
             throw new StartException(
-                    settings.source("node.roles") + ": the broker role requires the nameserver role");
+                    settings.source("node.roles")
+                            + ": the broker role requires the nameserver role");
         }
         return roles;
     }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.waystation.broker.group.format.Deletion;
 import io.waystation.simulation.Seeds;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
@@ -19,6 +20,7 @@ import java.util.stream.Stream;
  * a {@link Model} after each step. A failing run is shrunk to the steps that it needs. {@code
  * -Dsimulation.seed=N} repeats one seed, and {@code -Dsimulation.seeds=N} sets their number.
  */
+@Tag("simulation")
 class RetentionModelTest {
     private static final int SEEDS =
             Integer.getInteger(

@@ -55,12 +55,16 @@ record InitialValues(Map<String, String> answers) {
         }
     }
 
-    /** A new cluster also changes its configuration itself, which then conflicts with this change. */
+    /**
+     * A new cluster also changes its configuration itself, which then conflicts with this change.
+     */
     private static void configure(ApiClient administrator, Map<String, String> changes) {
         for (int attempt = 1; ; attempt++) {
             long revision = administrator.get("/configuration").path("revision").asLong();
             try {
-                JsonNode unused = administrator.post("/configuration", Map.of("changes", changes, "seen", revision));
+                JsonNode unused =
+                        administrator.post(
+                                "/configuration", Map.of("changes", changes, "seen", revision));
                 return;
             } catch (ApiException e) {
                 if (!e.isConflict() || attempt == ATTEMPTS_MAX) {

@@ -86,7 +86,8 @@ record BucketErrors(BackupTarget target) {
                     Text.of(
                                     "NO_BUCKET",
                                     "The bucket {0} does not exist at {1} ({2}); create it, or"
-                                            + " correct its name. If it exists, set --addressing to path or virtual",
+                                            + " correct its name. If it exists, set --addressing to"
+                                            + " path or virtual",
                                     bucket,
                                     server,
                                     code)
