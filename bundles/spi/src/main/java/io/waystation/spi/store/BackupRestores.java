@@ -40,7 +40,7 @@ public interface BackupRestores {
      * @throws io.waystation.spi.WaystationException ({@code ERROR}) if a backup is damaged, or the
      *     backups do not cover the time
      */
-    default BackupRecords open(BackupSource backup, @Nullable BackupSource base, long untilMs) {
+    default BackupRecords open(BackupParts backup, @Nullable BackupParts base, long untilMs) {
         throw new UnsupportedOperationException("This store reads only whole backups");
     }
 }

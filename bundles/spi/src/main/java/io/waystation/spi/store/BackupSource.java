@@ -1,22 +1,44 @@
 package io.waystation.spi.store;
 
-import org.osgi.annotation.versioning.ConsumerType;
+import io.waystation.spi.GroupName;
+
+import org.osgi.annotation.versioning.ProviderType;
 
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
 
 /**
- * One group's backup, of which only one part at a time has to be on the local disk. One thread uses
- * it at a time.
+ * The backup that an offline command reads, whatever its format and location. Not thread-safe.
+ * Methods block, and throw a {@link io.waystation.spi.WaystationException} if the backup cannot be
+ * read.
  */
-@ConsumerType
-@FunctionalInterface
-public interface BackupSource {
+@ProviderType
+public interface BackupSource extends AutoCloseable {
+    /** Returns the ids of all backups at this location, newest first. */
+    List<String> available();
+
+    /** Returns the id of the chosen backup, to which the other methods refer. */
+    String id();
+
+    List<BackupOrigin> groups();
+
+    /** Returns what the backup may lack. */
+    List<String> warnings();
+
+    /** Returns the users and settings, or empty if the backup has none. */
+    Optional<BackupSettings> settings();
+
     /**
-     * Provides a part of the backup until the next call. It may block, and may throw to cancel the
-     * reader.
+     * Returns a local directory with the backup of a group.
      *
-     * @param part a file or directory, relative to the backup's directory; it need not exist
-     * @return the backup's local directory, which is the same for all parts
+     * @param scratch an absent directory for a download, which the caller deletes
      */
-    Path fetch(String part);
+    Path fetch(GroupName group, Path scratch);
+
+    /** Like {@link #fetch}, for the earlier backup from which a point in time is replayed. */
+    Optional<Path> fetchBase(GroupName group, Path scratch);
+
+    @Override
+    void close();
 }

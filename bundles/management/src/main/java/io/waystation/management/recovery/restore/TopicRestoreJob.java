@@ -20,9 +20,9 @@ import io.waystation.management.recovery.backup.repository.BackupCatalog;
 import io.waystation.management.recovery.backup.repository.BackupChoice;
 import io.waystation.management.recovery.backup.repository.BackupTarget;
 import io.waystation.spi.WaystationException;
+import io.waystation.spi.store.BackupParts;
 import io.waystation.spi.store.BackupRecords;
 import io.waystation.spi.store.BackupRestores;
-import io.waystation.spi.store.BackupSource;
 import io.waystation.spi.store.BackupTopics;
 import io.waystation.spi.text.Text;
 
@@ -164,7 +164,7 @@ public final class TopicRestoreJob implements Job {
             String group,
             Path directory,
             Execution execution) {
-        BiFunction<AvailableBackup, String, BackupSource> source =
+        BiFunction<AvailableBackup, String, BackupParts> source =
                 (backup, role) ->
                         catalog.inParts(
                                 backup.id(),

@@ -6,8 +6,8 @@ import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.file.DurableFiles;
 import io.waystation.spi.log.LogFrame;
 import io.waystation.spi.store.BackupOrigin;
+import io.waystation.spi.store.BackupParts;
 import io.waystation.spi.store.BackupProgress;
-import io.waystation.spi.store.BackupSource;
 import io.waystation.spi.store.RestoreLog;
 import io.waystation.spi.text.Text;
 import io.waystation.store.lmdb.env.Directories;
@@ -46,7 +46,7 @@ public final class Backup {
      * Returns a backup whose parts are fetched and verified as they are read. It is not
      * thread-safe, and can neither be verified nor restored as a whole.
      */
-    static Backup inParts(BackupSource source) {
+    static Backup inParts(BackupParts source) {
         Path directory = source.fetch(Manifest.FILE_NAME);
         Manifest manifest = ManifestFile.read(directory);
         return new Backup(directory, manifest, new PartLoader(source, directory, manifest));

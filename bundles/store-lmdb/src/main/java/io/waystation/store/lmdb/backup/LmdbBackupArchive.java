@@ -7,11 +7,11 @@ import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.file.DurableFiles;
 import io.waystation.spi.store.BackupArchive;
 import io.waystation.spi.store.BackupLog;
+import io.waystation.spi.store.BackupParts;
 import io.waystation.spi.store.BackupProgress;
 import io.waystation.spi.store.BackupRecords;
 import io.waystation.spi.store.BackupRestores;
 import io.waystation.spi.store.BackupSets;
-import io.waystation.spi.store.BackupSource;
 import io.waystation.spi.store.BackupSummary;
 import io.waystation.spi.store.StagedRestore;
 import io.waystation.spi.store.StoredBackup;
@@ -95,7 +95,7 @@ public final class LmdbBackupArchive implements BackupArchive, BackupSets, Backu
     }
 
     @Override
-    public BackupRecords open(BackupSource backup, @Nullable BackupSource base, long untilMs) {
+    public BackupRecords open(BackupParts backup, @Nullable BackupParts base, long untilMs) {
         return new RestoredRecords(
                 point(Backup.inParts(backup), base == null ? null : Backup.inParts(base), untilMs));
     }

@@ -2,7 +2,7 @@ package io.waystation.store.lmdb.backup;
 
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.store.BackupSource;
+import io.waystation.spi.store.BackupParts;
 
 import org.jspecify.annotations.Nullable;
 
@@ -13,12 +13,12 @@ import java.util.function.Consumer;
 
 /** Fetches one part of a backup at a time, and verifies its checksums. Not thread-safe. */
 final class PartLoader implements Consumer<Path> {
-    private final BackupSource source;
+    private final BackupParts source;
     private final Path directory;
     private final Manifest manifest;
     private @Nullable Path loaded;
 
-    PartLoader(BackupSource source, Path directory, Manifest manifest) {
+    PartLoader(BackupParts source, Path directory, Manifest manifest) {
         this.source = source;
         this.directory = directory.normalize();
         this.manifest = manifest;

@@ -10,9 +10,9 @@ import io.waystation.spi.WaystationException;
 import io.waystation.spi.store.BackupArchive;
 import io.waystation.spi.store.BackupLog;
 import io.waystation.spi.store.BackupOrigin;
+import io.waystation.spi.store.BackupParts;
 import io.waystation.spi.store.BackupProgress;
 import io.waystation.spi.store.BackupSettings;
-import io.waystation.spi.store.BackupSource;
 import io.waystation.spi.store.BackupSummary;
 import io.waystation.spi.store.StoredBackup;
 import io.waystation.spi.text.Text;
@@ -263,7 +263,7 @@ public final class BackupCatalog implements AutoCloseable {
      * @param admission receives the bytes of each part before its download, and may refuse it
      * @param onActivity runs frequently, and may throw to cancel the reader
      */
-    public BackupSource inParts(
+    public BackupParts inParts(
             String id, String group, Path scratch, LongConsumer admission, Runnable onActivity) {
         if (AvailableBackup.isNodeBackup(id)) {
             return _ -> {
