@@ -88,7 +88,7 @@ final class HelmChartTest {
         pods.await(
                 () ->
                         pods.exec(NODES.getFirst(), "waystation cluster check || true")
-                                .contains("CLIENTS_FOLLOW_ADDRESS"));
+                                .contains("With a load balancer"));
         Files.writeString(
                 pods.directory().resolve("ca.pem"),
                 pods.exec(NODES.getFirst(), "waystation tls ca"));
