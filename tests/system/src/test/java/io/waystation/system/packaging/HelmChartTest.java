@@ -49,7 +49,7 @@ final class HelmChartTest {
             """
             openssl genrsa -out accounts.key 2048
             echo 'secret,admin,admin,system:masters' > tokens.csv
-            $1/etcd --data-dir etcd --unsafe-no-fsync --log-level error &
+            setpriv --pdeathsig KILL $1/etcd --data-dir etcd --unsafe-no-fsync --log-level error &
             exec $1/kube-apiserver --etcd-servers http://127.0.0.1:2379 --cert-dir certificates --bind-address 127.0.0.1 \\
               --advertise-address 192.0.2.1 --service-cluster-ip-range 10.0.0.0/24 --token-auth-file tokens.csv \\
               --service-account-issuer test --service-account-key-file accounts.key --service-account-signing-key-file accounts.key
@@ -68,7 +68,7 @@ final class HelmChartTest {
             """
             echo 'nameserver 127.0.0.1' > resolv.conf
             mount --bind resolv.conf /etc/resolv.conf
-            dnsmasq --no-daemon --no-resolv --conf-file=/dev/null --listen-address 127.0.0.1 --bind-interfaces &
+            setpriv --pdeathsig KILL dnsmasq --no-daemon --no-resolv --conf-file=/dev/null --listen-address 127.0.0.1 --bind-interfaces &
             exec "$@"
             """;
 
@@ -124,7 +124,11 @@ final class HelmChartTest {
                         .mapToObj(Integer::toString)
                         .collect(Collectors.toSet()),
                 Set.copyOf(
-                        pods.exec(BALANCER, "waystation receive orders" + client + " --keys keys")
+                        pods.exec(
+                                        BALANCER,
+                                        "waystation receive orders --count 1000"
+                                                + client
+                                                + " --keys keys")
                                 .lines()
                                 .toList()));
     }
@@ -226,7 +230,9 @@ final class HelmChartTest {
                         sender.isDone()
                                 || pods.exec(
                                                 BALANCER,
-                                                "waystation receive orders" + client + " || true")
+                                                "waystation receive orders --count 1000"
+                                                        + client
+                                                        + " || true")
                                         .lines()
                                         .anyMatch("3"::equals));
         assertFalse(sender.isDone(), "The sender has ended early");

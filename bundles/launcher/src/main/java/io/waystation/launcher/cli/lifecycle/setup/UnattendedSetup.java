@@ -141,9 +141,20 @@ final class UnattendedSetup {
         if (values.given().isEmpty()) {
             return;
         }
-        if (Files.exists(initialValuesDue())) {
-            String name = answers.values().getOrDefault(SetupAnswers.ADMIN_NAME, "admin");
-            String password = answers.values().getOrDefault(SetupAnswers.ADMIN_PASSWORD, "");
+        boolean isApplied = Files.exists(initialValuesDue()) && applyAsAdministrator(values);
+        Files.deleteIfExists(initialValuesDue());
+        String keys = String.join(", ", values.given());
+        System.out.println(
+                isApplied
+                        ? "Applied " + keys + "."
+                        : "The cluster was set up before; " + keys + " were not used.");
+    }
+
+    /** Returns false if the account has changed since, because an operator has then taken over. */
+    private boolean applyAsAdministrator(InitialValues values) throws IOException {
+        String name = values.answers().getOrDefault(SetupAnswers.ADMIN_NAME, "admin");
+        String password = values.answers().getOrDefault(SetupAnswers.ADMIN_PASSWORD, "");
+        try {
             persist(
                     () -> {
                         try (ApiClient administrator =
@@ -151,13 +162,12 @@ final class UnattendedSetup {
                             values.apply(administrator);
                         }
                     });
-            Files.delete(initialValuesDue());
-            System.out.println("Applied " + String.join(", ", values.given()) + ".");
-        } else {
-            System.out.println(
-                    "The cluster was set up before; "
-                            + String.join(", ", values.given())
-                            + " were not used.");
+            return true;
+        } catch (ApiException e) {
+            if (e.isUnauthorized()) {
+                return false;
+            }
+            throw e;
         }
     }
 
