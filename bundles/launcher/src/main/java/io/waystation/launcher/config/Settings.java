@@ -131,17 +131,15 @@ public record Settings(
                     + advice.get()
                     + " (see 'waystation help import rocketmq')";
         }
-        if (key.startsWith("group.") || isDeclared(Scope.CLUSTER, key)) {
+        if (key.matches(
+                "cluster\\.failureDetectionMs|(group|zone)\\..+\\..+|node\\..+\\.drained")) {
             return key
                     + " applies to the whole cluster; remove it from here, and use 'waystation"
                     + " config set'";
         }
-        if (isDeclared(Scope.GROUP, key)) {
+        if (SettingsCatalog.of(Scope.GROUP).stream().anyMatch(option -> option.key().equals(key))) {
             return "%1$s is a broker group's option; use 'waystation config set group.NAME.%1$s=VALUE'"
                     .formatted(key);
-        }
-        if (isDeclared(Scope.CONSOLE, key)) {
-            return key + " applies to the whole cluster; set it under Settings in the console";
         }
         Optional<String> nearest = nearest(key);
         // Do not print an unrecognizable key, because it may be a secret value that an editor
@@ -153,10 +151,6 @@ public record Settings(
                 + key
                 + "'"
                 + nearest.map(suggestion -> ", did you mean " + suggestion + "?").orElse("");
-    }
-
-    private static boolean isDeclared(Scope scope, String key) {
-        return SettingsCatalog.of(scope).stream().anyMatch(setting -> setting.key().equals(key));
     }
 
     private static String optionSource(String key, String value) {

@@ -53,7 +53,7 @@ class SettingsTest {
         "cluster.failureDetectionMs, waystation config set",
         "group.g1.minInSync, waystation config set",
         "minInSync, config set group.NAME.minInSync",
-        "TRUSTED_PROXIES, under Settings"
+        "node.n1.drained, waystation config set"
     })
     void saysWhereAKeyOfTheWholeClusterBelongs(String key, String advice) throws IOException {
         String problem = problems(key + "=2\n", Map.of()).getFirst();

@@ -7,6 +7,7 @@ import io.waystation.management.recovery.backup.repository.AvailableBackup;
 import io.waystation.management.recovery.backup.repository.BackupCatalog;
 import io.waystation.management.recovery.backup.repository.BackupChoice;
 import io.waystation.management.recovery.backup.repository.BackupTarget;
+import io.waystation.management.recovery.backup.repository.DirectoryTrees;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.store.BackupArchive;
 import io.waystation.spi.store.BackupProgress;

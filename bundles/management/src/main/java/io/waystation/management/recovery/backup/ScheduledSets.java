@@ -1,5 +1,6 @@
 package io.waystation.management.recovery.backup;
 
+import io.waystation.management.recovery.backup.repository.DirectoryTrees;
 import io.waystation.spi.file.DurableFiles;
 
 import java.io.IOException;

@@ -2,6 +2,7 @@ package io.waystation.management.recovery.backup;
 
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.core.feature.LocalNode;
+import io.waystation.management.recovery.backup.repository.DirectoryTrees;
 
 import java.io.File;
 import java.nio.file.Path;

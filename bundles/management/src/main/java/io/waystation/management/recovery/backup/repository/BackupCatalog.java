@@ -3,7 +3,6 @@ package io.waystation.management.recovery.backup.repository;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.core.outbound.Outbound;
-import io.waystation.management.recovery.backup.DirectoryTrees;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;

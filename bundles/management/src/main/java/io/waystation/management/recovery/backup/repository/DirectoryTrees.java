@@ -1,4 +1,4 @@
-package io.waystation.management.recovery.backup;
+package io.waystation.management.recovery.backup.repository;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
