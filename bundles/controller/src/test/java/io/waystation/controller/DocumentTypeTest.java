@@ -92,7 +92,18 @@ class DocumentTypeTest {
 
     @Test
     void aRestoreFitsOneCommandAndTheStoreOneMessage() {
-        assertTrue(capacity(type -> type.scope() == DocumentType.Scope.INSTALLATION) < 8 << 20);
+        // A restore imports the bridges with a command of their own.
+        Predicate<DocumentType> isBridges = DocumentType.BRIDGES::equals;
+        assertTrue(capacity(isBridges) < 8 << 20);
+        assertTrue(
+                capacity(
+                                isBridges
+                                        .negate()
+                                        .and(
+                                                type ->
+                                                        type.scope()
+                                                                == DocumentType.Scope.INSTALLATION))
+                        < 8 << 20);
         assertTrue(capacity(_ -> true) < 15 << 20);
     }
 

@@ -248,6 +248,7 @@ public final class SettingsBackup {
                 return;
             }
             if (document.isEmpty()) {
+                store.change(shared -> bridges(shared, restored));
                 store.change(shared -> changes(shared, restored));
             } else if (cluster.isEmpty()
                     || !importOnce(restored, document.get(), cluster.get().toString())) {
@@ -333,6 +334,11 @@ public final class SettingsBackup {
      */
     private boolean importOnce(BackupSettings restored, DocumentPart part, String cluster) {
         store.change(
+                shared ->
+                        cluster.equals(shared.values().get(VALUES_IMPORTED))
+                                ? Map.of()
+                                : bridges(shared, restored));
+        store.change(
                 shared -> {
                     Map<String, String> changes = changes(shared, restored);
                     changes.put(VALUES_IMPORTED, cluster);
@@ -358,7 +364,6 @@ public final class SettingsBackup {
         for (SettingsSection section : SettingsSection.values()) {
             changes.putAll(section.changes(shared.values(), values));
         }
-        changes.putAll(BridgeSection.restore(values, shared.values()));
         values.forEach(
                 (key, value) -> {
                     if (key.startsWith(INSTALLED)) {
@@ -373,6 +378,13 @@ public final class SettingsBackup {
         return restored.values().containsKey(SecretEntries.OMITTED)
                 ? withoutSecrets(changes)
                 : changes;
+    }
+
+    /** The bridges take a change of their own, because the other documents can fill a command. */
+    private static Map<String, String> bridges(KeyValues shared, BackupSettings restored) {
+        return restored.values().containsKey(SecretEntries.OMITTED)
+                ? Map.of()
+                : BridgeSection.restore(restored.values(), shared.values());
     }
 
     private static Map<String, String> withoutSecrets(Map<String, String> changes) {
