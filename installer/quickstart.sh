@@ -70,7 +70,7 @@ esac
 mkdir -p "$work"
 say "Waystation quick start"
 say "  1. builds the node with Maven $maven and $jdk"
-say "     (about a minute; longer the first time, because Maven downloads about 200 MB)"
+say "     (about three minutes on two cores; longer the first time, because Maven downloads about 200 MB)"
 say "  2. starts it, 3. sends and receives messages, 4. shows how your own client connects"
 say "All files are created below $root/installer/target; the node's data is in $home"
 say
