@@ -25,15 +25,19 @@ final class OwnReaders {
 
     private final GroupState state;
     private final long startNs;
-    private Map<Subscription, Long> sinceNs = Map.of();
+    private Map<Subscription, Long> settlesAtNs = Map.of();
     private int scannedOffsets = -1;
     private long scannedNs;
     private long repeatNs;
+
+    /** When the next reader settles, or the next repetition if that is earlier. */
+    private long settleNs;
 
     OwnReaders(GroupState state, long nowNs) {
         this.state = state;
         startNs = nowNs;
         repeatNs = nowNs;
+        settleNs = nowNs;
     }
 
     /** Makes the next poll return all readers. */
@@ -41,32 +45,39 @@ final class OwnReaders {
         repeatNs = startNs;
     }
 
-    /** Returns the new readers, or all of them if a repetition is due. */
+    /**
+     * Returns the readers that are new or have just settled, or all of them if a repetition is due.
+     */
     List<TopicReader> poll(long nowNs) {
         boolean isRepetition = nowNs - repeatNs >= 0;
-        if (!isRepetition
-                && (state.offsetCount() == scannedOffsets || nowNs - scannedNs < SCAN_PAUSE_NS)) {
+        boolean hasChanged = state.offsetCount() != scannedOffsets || nowNs - settleNs >= 0;
+        if (!isRepetition && (!hasChanged || nowNs - scannedNs < SCAN_PAUSE_NS)) {
             return List.of();
         }
+        if (isRepetition) {
+            repeatNs = nowNs + AnnouncedReaders.REPEAT_NS;
+        }
+        settleNs = repeatNs;
         // The readers that an earlier master left are not starting any more.
         long firstSeenNs = scannedOffsets < 0 ? nowNs - SETTLING_NS : nowNs;
         Map<Subscription, Long> next = new HashMap<>();
         List<TopicReader> due = new ArrayList<>();
         for (Subscription each : subscriptions()) {
-            long since = sinceNs.getOrDefault(each, firstSeenNs);
-            next.put(each, since);
-            if (isRepetition || !sinceNs.containsKey(each)) {
-                due.add(
-                        new TopicReader(
-                                each.topic, each.consumerGroup, nowNs - since >= SETTLING_NS));
+            long settlesNs = settlesAtNs.getOrDefault(each, firstSeenNs + SETTLING_NS);
+            next.put(each, settlesNs);
+            boolean isSettled = nowNs - settlesNs >= 0;
+            if (isRepetition
+                    || !settlesAtNs.containsKey(each)
+                    || (isSettled && scannedNs - settlesNs < 0)) {
+                due.add(new TopicReader(each.topic, each.consumerGroup, isSettled));
+            }
+            if (!isSettled && settlesNs - settleNs < 0) {
+                settleNs = settlesNs;
             }
         }
-        sinceNs = next;
+        settlesAtNs = next;
         scannedOffsets = state.offsetCount();
         scannedNs = nowNs;
-        if (isRepetition) {
-            repeatNs = nowNs + AnnouncedReaders.REPEAT_NS;
-        }
         return due;
     }
 

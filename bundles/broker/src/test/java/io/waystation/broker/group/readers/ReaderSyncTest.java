@@ -74,6 +74,21 @@ final class ReaderSyncTest {
     }
 
     @Test
+    void aReaderCountsEverywhereOneMinuteAfterItsFirstCommit() {
+        send(first, 1);
+        send(second, 10);
+        advanceMs(2 * MINUTE_MS);
+        // The commits fall on different moments between two repetitions of the announcements.
+        for (int i = 0; i < 6; i++) {
+            commit(first, "g" + i, 1);
+            advanceMs(MINUTE_MS - 5_000);
+            assertEquals(-1, offset(second, "g" + i));
+            advanceMs(15_000);
+            assertEquals(0, offset(second, "g" + i));
+        }
+    }
+
+    @Test
     void aDeletedConsumerGroupDoesNotReturn() {
         sendAndCommitInBoth();
         for (GroupFixture group : List.of(first, second)) {
