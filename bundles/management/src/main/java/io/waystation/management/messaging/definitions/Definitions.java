@@ -20,6 +20,7 @@ import io.waystation.management.messaging.ConsumerGroups;
 import io.waystation.management.messaging.Topics;
 import io.waystation.management.messaging.definitions.DefinitionChange.Effect;
 import io.waystation.management.messaging.jms.DestinationKind;
+import io.waystation.management.messaging.jms.JmsCalls;
 import io.waystation.management.messaging.jms.JmsManagement;
 import io.waystation.management.messaging.jms.JmsPolicies;
 import io.waystation.management.messaging.retention.TopicRetentionActions;
@@ -38,7 +39,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -56,7 +56,6 @@ public final class Definitions {
     public static final int FILE_BYTES_MAX = 8 << 20;
 
     private static final String VERSION = "version";
-    private static final long ROUTE_WAIT_NS = TimeUnit.SECONDS.toNanos(5);
 
     /** The operator's features that own the objects of the file. */
     public record Owners(
@@ -218,7 +217,8 @@ public final class Definitions {
         }
         if (plan.stream().anyMatch(each -> each.change().section().startsWith("jms"))) {
             // Until the first use of JMS is in the routes, an export would omit these objects.
-            boolean unused = Polling.until(this::isJmsInUse, Boolean::booleanValue, ROUTE_WAIT_NS);
+            boolean unused =
+                    Polling.until(this::isJmsInUse, Boolean::booleanValue, JmsCalls.ROUTE_WAIT_NS);
         }
     }
 
@@ -246,8 +246,7 @@ public final class Definitions {
 
     /** Any other JMS query would make a broker group the JMS home for good. */
     private boolean isJmsInUse() {
-        // A new cluster publishes the route of the home group shortly after its first master.
-        return Polling.until(() -> cluster.admin().isJmsInUse(), _ -> true, ROUTE_WAIT_NS);
+        return Polling.until(() -> cluster.admin().isJmsInUse(), _ -> true, JmsCalls.ROUTE_WAIT_NS);
     }
 
     private void checkCluster() {

@@ -5,6 +5,7 @@ import io.waystation.management.ClientErrors;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Rejection;
+import io.waystation.management.cluster.Polling;
 import io.waystation.management.core.connect.Cluster;
 import io.waystation.spi.text.Text;
 import io.waystation.wire.ResponseCode;
@@ -21,10 +22,13 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /** Sends management commands to the JMS home group, and translates its errors. Thread-safe. */
 public record JmsCalls(Cluster cluster) {
+    /** A cluster publishes the route of the home group shortly after that group's master. */
+    public static final long ROUTE_WAIT_NS = TimeUnit.SECONDS.toNanos(5);
 
     /** Returns the items of all pages of a list. */
     public List<JmsFields> list(JmsCommand command, JmsFields request) {
@@ -64,8 +68,16 @@ public record JmsCalls(Cluster cluster) {
 
     public JmsFields call(JmsCommand command, JmsFields request) {
         try {
-            return cluster.admin().jms(command, request);
+            return callOnceRouted(command, request);
         } catch (WaystationException e) {
+            if (e.responseCode() == ResponseCode.TOPIC_NOT_EXIST) {
+                throw Reason.FAILED
+                        .because(
+                                "JMS_HOME_UNAVAILABLE",
+                                "No broker group serves JMS at present. 'waystation cluster check'"
+                                        + " shows the cause")
+                        .causedBy(e);
+            }
             Reason reason =
                     switch (JmsError.of(e.responseCode())) {
                         case INVALID_DESTINATION, XID_UNKNOWN -> Reason.NOT_FOUND;
@@ -80,6 +92,20 @@ public record JmsCalls(Cluster cluster) {
                         default -> Reason.FAILED;
                     };
             throw new ManagementException(reason, withoutResponseCode(e), e);
+        }
+    }
+
+    private JmsFields callOnceRouted(JmsCommand command, JmsFields request) {
+        try {
+            return cluster.admin().jms(command, request);
+        } catch (WaystationException e) {
+            if (e.responseCode() != ResponseCode.TOPIC_NOT_EXIST) {
+                throw e;
+            }
+            // The command was not sent, so it cannot run twice.
+            String unused =
+                    Polling.until(() -> cluster.admin().jmsMaster(), _ -> true, ROUTE_WAIT_NS);
+            return cluster.admin().jms(command, request);
         }
     }
 
