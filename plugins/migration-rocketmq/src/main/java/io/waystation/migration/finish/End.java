@@ -69,7 +69,7 @@ public final class End {
             }
         }
         if (left.isEmpty()) {
-            store.remove(migration);
+            store.remove(migration, request.kept());
         }
         return blockers.result(left.isEmpty(), copied);
     }

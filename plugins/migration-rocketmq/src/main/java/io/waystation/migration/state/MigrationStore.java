@@ -102,8 +102,11 @@ public final class MigrationStore {
                 });
     }
 
-    /** Ends the migration. Throws CONFLICT if a topic has moved since it was read. */
-    public void remove(Migration seen) {
+    /**
+     * Ends the migration. Throws CONFLICT if a topic has moved since it was read, unless its move
+     * has only advanced towards the side that is kept.
+     */
+    public void remove(Migration seen, Side kept) {
         documents.change(
                 now -> {
                     Migration found = STORED.read(now).orElseThrow(MigrationStore::notStarted);
@@ -112,7 +115,8 @@ public final class MigrationStore {
                                     .allMatch(
                                             topic ->
                                                     found.placement(topic)
-                                                            .isSameStage(seen.placement(topic)))) {
+                                                            .isSameOrCloserTo(
+                                                                    kept, seen.placement(topic)))) {
                         throw changed();
                     }
                     return STORED.removal();

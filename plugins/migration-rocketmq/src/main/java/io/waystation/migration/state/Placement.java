@@ -83,6 +83,14 @@ public record Placement(
         return with(other.sourceQueues).equals(other);
     }
 
+    /**
+     * Returns whether this is an earlier placement's stage, or a later one on its way to a side.
+     */
+    boolean isSameOrCloserTo(Side side, Placement earlier) {
+        return isSameStage(earlier)
+                || (target == side && earlier.target == side && stage.compareTo(earlier.stage) > 0);
+    }
+
     public Side origin() {
         return target.other();
     }

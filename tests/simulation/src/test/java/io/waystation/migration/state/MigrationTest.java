@@ -3,6 +3,7 @@ package io.waystation.migration.state;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.controller.DocumentType;
 import io.waystation.controller.KeyValues;
@@ -75,5 +76,17 @@ final class MigrationTest {
         Source source = new Source(Source.addresses(from), "", "", false, "", 30);
         assertEquals(
                 "from", assertThrows(ManagementException.class, source::checked).text().field());
+    }
+
+    @Test
+    void aMoveThatAdvancesDuringTheLastCheckConflictsOnlyIfItLeavesTheKeptSide() {
+        Placement preparing =
+                new Placement(Side.WAYSTATION, Placement.Stage.PREPARING, false, false, 1);
+        Placement draining = preparing.next(2);
+
+        assertTrue(draining.isSameOrCloserTo(Side.WAYSTATION, preparing));
+        assertFalse(draining.isSameOrCloserTo(Side.ROCKETMQ, preparing));
+        assertFalse(preparing.isSameOrCloserTo(Side.WAYSTATION, draining));
+        assertFalse(draining.isSameOrCloserTo(Side.WAYSTATION, Placement.INITIAL));
     }
 }
