@@ -69,6 +69,12 @@ record Image(Path directory, JsonNode config) {
         Shell.HOST.require("jq mmdebstrap skopeo umoci unzip zip");
     }
 
+    /** Returns the name and tag under which an engine loads the image. */
+    String name() throws Exception {
+        return Shell.HOST.run(
+                "tar -xOf \"$1\"/*.tar manifest.json | jq -r '.[].RepoTags[]'", directory);
+    }
+
     Path root() {
         return directory.resolve("root");
     }

@@ -195,11 +195,7 @@ final class ImageTest {
                                         compose,
                                         PASSWORD))
                         .path("services");
-        assertEquals(
-                Shell.HOST.run(
-                        "tar -xOf \"$1\"/*.tar manifest.json | jq -r '.[].RepoTags[]'",
-                        image.directory()),
-                services.at("/n1/image").asText());
+        assertEquals(image.name(), services.at("/n1/image").asText());
         return services;
     }
 

@@ -1,0 +1,105 @@
+package io.waystation.system.packaging;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.waystation.system.server.Locations;
+
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Runs the commands of docs/tasks/containers.md, as that page prints them, with Podman. */
+@Tag("full")
+@Tag("packages")
+final class PodmanTest {
+    private static final String COMPOSED = "localhost:19876;localhost:19877;localhost:19878";
+
+    @Test
+    void oneNodeServesTheHostAndKeepsItsMessagesInItsVolume() throws Exception {
+        Image image = Image.current();
+        try (Podman machine = new Podman("single")) {
+            String start =
+                    commands("One node")
+                            .replaceAll("waystation-\\S+\\.tar", "*.tar")
+                            .replaceAll("localhost/waystation:\\S+", image.name());
+            machine.run("cd \"$1\"\n" + start, image.directory());
+            awaitHealthy(machine);
+            machine.run("docker exec waystation waystation send greetings hello");
+            assertEquals(List.of("hello"), receive(machine, "localhost:9876"));
+
+            machine.run("docker stop waystation");
+            assertEquals("0", machine.run("docker inspect -f '{{.State.ExitCode}}' waystation"));
+            machine.run("cd \"$1\"; docker rm waystation\n" + start, image.directory());
+            awaitHealthy(machine);
+            assertEquals(List.of("hello"), receive(machine, "localhost:9876"));
+        }
+    }
+
+    @Test
+    void threeNodesAreComposedAndUpgraded() throws Exception {
+        Image image = Image.current();
+        Image next = Image.next();
+        try (Podman machine = new Podman("compose")) {
+            Path project = Files.createDirectory(Image.ALL.resolve("podman-compose/project"));
+            Files.copy(image.directory().resolve("compose.yaml"), project.resolve("compose.yaml"));
+            machine.run(
+                    "cd \"$1\"; docker load --input \"$2\"/*.tar\n" + commands("Three nodes"),
+                    project,
+                    image.directory());
+            machine.run("docker exec waystation-n2-1 waystation send greetings hello");
+            assertEquals(List.of("hello"), receive(machine, COMPOSED));
+
+            machine.run(
+                    "cd \"$1\"; docker load --input \"$2\"/*.tar; echo IMAGE=$3 >> .env\n"
+                            + commands("Upgrade"),
+                    project,
+                    next.directory(),
+                    next.name());
+            assertEquals(
+                    List.of(next.name(), next.name(), next.name()),
+                    machine.run("docker ps --filter health=healthy --format '{{.Image}}'")
+                            .lines()
+                            .toList());
+            assertEquals(List.of("hello"), receive(machine, COMPOSED));
+        }
+    }
+
+    /** Returns the indented lines of a section of the page. */
+    private static String commands(String heading) throws Exception {
+        String commands =
+                Files.readAllLines(Locations.root().resolve("docs/tasks/containers.md")).stream()
+                        .dropWhile(line -> !line.equals("## " + heading))
+                        .skip(1)
+                        .takeWhile(line -> !line.startsWith("## "))
+                        .filter(line -> line.startsWith("    "))
+                        .collect(Collectors.joining("\n"));
+        assertFalse(commands.isEmpty(), heading);
+        return commands;
+    }
+
+    private static void awaitHealthy(Podman machine) {
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(5))
+                .pollInterval(Duration.ofSeconds(2))
+                .untilAsserted(() -> machine.run("docker exec waystation waystation health"));
+    }
+
+    /** Reads all messages from outside the containers. */
+    private static List<String> receive(Podman machine, String nameServers) throws Exception {
+        return machine.run(
+                        "JAVA_HOME=$1 \"$2/bin/waystation\" receive greetings --nameserver \"$3\""
+                                + " --timeout 60",
+                        System.getProperty("java.home"),
+                        Locations.installation(),
+                        nameServers)
+                .lines()
+                .toList();
+    }
+}
