@@ -20,6 +20,7 @@ import io.waystation.drill.cluster.FreePorts;
 import io.waystation.system.client.ClientVersion;
 import io.waystation.system.client.Outgoing;
 import io.waystation.system.client.PushConsumer;
+import io.waystation.system.client.QueueRef;
 import io.waystation.system.client.RocketClient;
 import io.waystation.system.client.Sent;
 import io.waystation.system.drill.TestCluster;
@@ -395,9 +396,10 @@ final class RocketMqMigrationTest {
                                 "--dry-run"));
         await("its delivery", () -> assertEquals(List.of(), shop.missing(Set.of(PUSH + " late"))));
         awaitFinishable();
+        long letterCount = deadLettersAtSource();
         String finished = succeed("migrate", "finish");
         assertTrue(
-                finished.contains("Dead letters copied: 1.")
+                finished.contains("Dead letters copied: " + letterCount + ".")
                         && finished.contains("cannot be known"),
                 finished);
         String letters = succeed("message", "find", "%DLQ%" + PUSH + "-readers", "--id", poison);
@@ -414,6 +416,14 @@ final class RocketMqMigrationTest {
 
     private void awaitFinishable() {
         await("RocketMQ to drain", () -> succeed("migrate", "finish", "--dry-run"));
+    }
+
+    /** A new master of RocketMQ can replay a retry, and so store the dead letter once more. */
+    private long deadLettersAtSource() {
+        try (RocketClient client = version.connect(from(), source.user())) {
+            QueueRef queue = new QueueRef("%DLQ%" + PUSH + "-readers", THERE + "a", 0);
+            return client.pullConsumer("counter").maxOffset(queue);
+        }
     }
 
     private Sent sendAtSource(Outgoing message) {
