@@ -35,6 +35,7 @@
     <module>bundles/jms/jakarta</module>
     <module>bundles/jms/spring-boot</module>
     <module>bundles/openmessaging</module>
+    <module>bundles/test</module>
     <module>bundles/raft</module>
     <module>bundles/ra</module>
     <module>bundles/controller</module>
@@ -49,6 +50,7 @@
     <module>plugins/replication-raft</module>
     <module>plugins/dr-link</module>
     <module>plugins/protocol-grpc</module>
+    <module>plugins/protocol-http</module>
     <module>plugins/migration-rocketmq</module>
     <module>plugins/migration-jms</module>
     <module>plugins/sample-strategy</module>
@@ -129,6 +131,8 @@
     <unboundid.version>7.0.6</unboundid.version>
     <angus-mail.version>2.0.5</angus-mail.version>
     <oauth2-oidc-sdk.version>11.39</oauth2-oidc-sdk.version>
+    <opentelemetry.version>1.67.0</opentelemetry.version>
+    <testcontainers.version>2.0.5</testcontainers.version>
     <micrometer.version>1.18.1</micrometer.version>
     <jsonschema-generator.version>4.38.0</jsonschema-generator.version>
     <awaitility.version>4.3.0</awaitility.version>

@@ -25,6 +25,14 @@
       <version>${project.version}</version>
     </dependency>
     <dependency>
+      <!-- Only an application that uses OpenTelemetryInterceptor needs it. -->
+      <groupId>io.opentelemetry</groupId>
+      <artifactId>opentelemetry-api</artifactId>
+      <version>${opentelemetry.version}</version>
+      <scope>provided</scope>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
       <scope>test</scope>

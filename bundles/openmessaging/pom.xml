@@ -36,6 +36,14 @@
       <optional>true</optional>
     </dependency>
     <dependency>
+      <!-- Only an application that sets openTelemetry=true needs it. -->
+      <groupId>io.opentelemetry</groupId>
+      <artifactId>opentelemetry-api</artifactId>
+      <version>${opentelemetry.version}</version>
+      <scope>provided</scope>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <!-- Optional because it is embedded: dependent modules must not inherit it. -->
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-jdk14</artifactId>

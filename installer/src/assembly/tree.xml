@@ -163,6 +163,7 @@
         <exclude>io.waystation:waystation-jms-*</exclude>
         <exclude>io.waystation:waystation-spring-boot</exclude>
         <exclude>io.waystation:waystation-openmessaging</exclude>
+        <exclude>io.waystation:waystation-test</exclude>
         <exclude>io.waystation:waystation-replication-*</exclude>
         <exclude>io.waystation:waystation-dr-link</exclude>
         <exclude>io.waystation:waystation-protocol-*</exclude>
@@ -178,7 +179,7 @@
       <includes>
         <include>io.waystation:waystation-replication-*</include>
         <include>io.waystation:waystation-dr-link</include>
-        <include>io.waystation:waystation-protocol-*</include>
+        <include>io.waystation:waystation-protocol-grpc</include>
       </includes>
     </dependencySet>
     <dependencySet>
@@ -188,6 +189,7 @@
       <useTransitiveDependencies>false</useTransitiveDependencies>
       <includes>
         <include>io.waystation:waystation-migration-*</include>
+        <include>io.waystation:waystation-protocol-http</include>
       </includes>
     </dependencySet>
     <dependencySet>
@@ -215,6 +217,7 @@
       <useTransitiveDependencies>false</useTransitiveDependencies>
       <includes>
         <include>io.waystation:waystation-jms-*</include>
+        <include>io.waystation:waystation-test</include>
       </includes>
     </dependencySet>
     <dependencySet>

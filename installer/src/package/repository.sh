@@ -49,7 +49,7 @@ add_library() {
   add "$1" -javadoc.jar "$work/${4:-$1}/javadoc.jar"
 }
 
-for name in spi wire client openmessaging; do
+for name in spi wire client openmessaging test; do
   copy_sources "$name" "$name"
   document "$name" "$name" -subpackages "$(find "$work/$name/sources" -mindepth 1 -maxdepth 1 -printf '%f\n' | paste -sd:)"
 done
@@ -67,6 +67,7 @@ add_library spi lib "$tree/sdk/waystation-spi.pom"
 for name in wire client; do
   add_library "$name" lib "$work/poms/waystation-$name.pom"
 done
+add_library test clients "$work/poms/waystation-test.pom"
 for name in jms-javax jms-jakarta openmessaging; do
   add_library "$name" clients "$tree/clients/waystation-$name-$version.pom"
 done

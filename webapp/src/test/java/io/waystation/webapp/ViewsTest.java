@@ -3,7 +3,6 @@ package io.waystation.webapp;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.waystation.management.cluster.plugin.rollout.OptionalPlugin;
 import io.waystation.webapp.ui.Menu;
 
 import org.jsoup.nodes.Document;
@@ -46,7 +45,7 @@ final class ViewsTest {
     @Test
     void everyHelpLinkLeadsToAHeadingOfTheManual() throws IOException {
         List<String> links = helpOfPluginTabs();
-        assertEquals(OptionalPlugin.values().length, links.size());
+        assertEquals(2, links.size(), "the tabs of the two migration plugins");
         Views.MENU.pages().map(Menu.Page::help).forEach(links::add);
         for (String link : links) {
             String[] help = link.split("#", 2);

@@ -51,11 +51,13 @@ final class ClientCore implements AutoCloseable {
     private final Routes routes;
     private final Membership membership;
     private final Tracer tracer;
+    private final Interceptors interceptors;
     private final Set<AutoCloseable> resources = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
 
     ClientCore(ClientOptions options) {
         this.options = options;
+        interceptors = new Interceptors(options.interceptors());
         io = new IoThreads("waystation-io", options.ioThreads());
         timer = new ScheduledThreadPoolExecutor(1, threadFactory("waystation-timer"));
         timer.setRemoveOnCancelPolicy(true);
@@ -156,6 +158,10 @@ final class ClientCore implements AutoCloseable {
 
     Tracer tracer() {
         return tracer;
+    }
+
+    Interceptors interceptors() {
+        return interceptors;
     }
 
     ScheduledThreadPoolExecutor timer() {

@@ -17,6 +17,7 @@ import java.util.function.Supplier;
 public final class ClientOptions {
 
     private final List<String> nameServers;
+    private final List<Interceptor> interceptors = new ArrayList<>();
     private String clientId = ClientIds.clientId();
     private int connectTimeoutMs = 1_000;
     private int callTimeoutMs = 3_000;
@@ -155,6 +156,19 @@ public final class ClientOptions {
     public ClientOptions ownBrokersOnly(boolean on) {
         ownBrokersOnly = on;
         return this;
+    }
+
+    /**
+     * Adds an interceptor for all producers and consumers of the client, such as {@link
+     * OpenTelemetryInterceptor}. Interceptors are called in the order in which they were added.
+     */
+    public ClientOptions interceptor(Interceptor interceptor) {
+        interceptors.add(interceptor);
+        return this;
+    }
+
+    List<Interceptor> interceptors() {
+        return interceptors;
     }
 
     boolean isOwnBrokersOnly() {

@@ -98,7 +98,11 @@ final class ConcurrentDeliverer implements Deliverer {
                 batch.get(0).call = this;
             }
             try {
-                listener.onMessages(messages, this);
+                core.interceptors()
+                        .around(
+                                options.group(),
+                                messages,
+                                () -> listener.onMessages(messages, this));
             } catch (Throwable e) {
                 LOG.warn("the listener failed on {}", batch.get(0).message, e);
                 retry(TraceRecord.Result.EXCEPTION);

@@ -43,6 +43,11 @@ final class GroupQueues {
     private final Deliverer deliverer;
     private final RebalanceWarnings warnings;
     private final Map<String, SubscriptionData> subscriptions;
+    private final StartTime started = new StartTime();
+
+    /** The topics that were subscribed while the consumer was running. */
+    private final Map<String, StartTime> laterStarts = new ConcurrentHashMap<>();
+
     private final Map<MessageQueue, QueueReader> readers = new ConcurrentHashMap<>();
 
     /**
@@ -99,6 +104,9 @@ final class GroupQueues {
      * present readers.
      */
     void changeSubscription(String topic, @Nullable SubscriptionData subscription) {
+        if (!subscriptions.containsKey(topic)) {
+            laterStarts.put(topic, new StartTime());
+        }
         subscriptions.compute(topic, (name, old) -> subscription);
         for (QueueReader reader : readers.values()) {
             if (isOutdated(reader)) {
@@ -335,7 +343,8 @@ final class GroupQueues {
     }
 
     private long firstOffset(MessageQueue queue) {
-        long first = await(calls.startOffset(options.group(), queue, options.startFrom()));
+        StartTime since = laterStarts.getOrDefault(queue.topic(), started);
+        long first = await(calls.startOffset(options.group(), queue, options.startFrom(), since));
         if (localOffsets != null) {
             localOffsets.put(queue, first);
         }

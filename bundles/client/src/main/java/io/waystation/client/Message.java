@@ -1,6 +1,7 @@
 package io.waystation.client;
 
 import io.waystation.wire.CodedMessage;
+import io.waystation.wire.message.Deduplication;
 import io.waystation.wire.message.MessageFormatException;
 import io.waystation.wire.message.Names;
 import io.waystation.wire.message.PropertiesWriter;
@@ -97,6 +98,20 @@ public final class Message {
     }
 
     /**
+     * Returns a copy with a deduplication key, such as an order number. If the topic has a
+     * duplicate window, a later send with this key to the same broker group is not stored, and gets
+     * the first message's queue and offset.
+     *
+     * @throws IllegalArgumentException if the key is empty
+     */
+    public Message withDeduplicationKey(String key) {
+        if (key.isEmpty()) {
+            throw new IllegalArgumentException("a deduplication key must not be empty");
+        }
+        return with(Deduplication.KEY, key);
+    }
+
+    /**
      * Returns a copy whose delivery is delayed by a RocketMQ delay level. The levels are 1 s, 5 s,
      * 10 s, 30 s, each minute from 1 to 10 min, 20 min, 30 min, 1 h and 2 h.
      *
@@ -189,7 +204,8 @@ public final class Message {
 
     /** Returns whether the message must be sent in its own request rather than in a batch. */
     boolean isUnbatchable() {
-        if (compression != 0) {
+        // The response to a batch has one offset, which does not fit if only some are repeats.
+        if (compression != 0 || properties.containsKey(Deduplication.KEY)) {
             return true;
         }
         return !properties.isEmpty() && (isScheduled() || isHalf() || Names.isRetryTopic(topic));

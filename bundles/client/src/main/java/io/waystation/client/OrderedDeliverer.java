@@ -7,6 +7,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -138,7 +139,11 @@ final class OrderedDeliverer implements Deliverer {
             DeliveryTrace trace =
                     core.tracer().deliver(options.group(), delivery.message, delivery.failures);
             try {
-                listener.onMessage(delivery.message);
+                core.interceptors()
+                        .around(
+                                options.group(),
+                                Collections.singletonList(delivery.message),
+                                () -> listener.onMessage(delivery.message));
                 trace.end(TraceRecord.Result.SUCCEEDED);
                 return true;
             } catch (Throwable e) {

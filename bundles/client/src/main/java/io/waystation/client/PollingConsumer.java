@@ -13,6 +13,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -53,6 +54,7 @@ public final class PollingConsumer implements AutoCloseable {
     private final RebalanceWarnings warnings;
     private final ScheduledExecutorService coordinator;
     private final Map<String, SubscriptionData> subscriptions = new ConcurrentHashMap<>();
+    private final Map<String, StartTime> starts = new ConcurrentHashMap<>();
     private volatile boolean isManual;
     private volatile long rebalanceAtNs = System.nanoTime();
     private volatile long commitAtNs = System.nanoTime();
@@ -99,6 +101,7 @@ public final class PollingConsumer implements AutoCloseable {
         if (subscriptions.isEmpty()) {
             core.membership().join(options.group(), new GroupMember());
         }
+        starts.computeIfAbsent(subscription.topic(), topic -> new StartTime());
         subscriptions.put(subscription.topic(), subscription);
         rebalanceAtNs = System.nanoTime();
     }
@@ -117,7 +120,9 @@ public final class PollingConsumer implements AutoCloseable {
             }
             isManual = true;
             revoked = cursors.remove(cursor -> !queues.contains(cursor.queue));
+            StartTime now = new StartTime();
             for (MessageQueue queue : queues) {
+                starts.put(queue.topic(), now);
                 cursors.add(
                         Collections.singleton(queue),
                         ConsumerOptions.subscription(
@@ -143,6 +148,7 @@ public final class PollingConsumer implements AutoCloseable {
         List<ReceivedMessage> messages = cursors.poll(timeoutMs);
         // The application reports no result for a polled message.
         DeliveryTrace unused = core.tracer().deliver(options.group(), messages);
+        core.interceptors().onPoll(options.group(), messages);
         return messages;
     }
 
@@ -304,7 +310,9 @@ public final class PollingConsumer implements AutoCloseable {
             cursors.start(cursor, committed.getAsLong(), true);
             return;
         }
-        long first = await(calls.startOffset(options.group(), cursor.queue, options.startFrom()));
+        StartTime since = Objects.requireNonNull(starts.get(cursor.queue.topic()));
+        long first =
+                await(calls.startOffset(options.group(), cursor.queue, options.startFrom(), since));
         cursors.start(cursor, first, false);
         // Until the start offset is committed, the queue's next reader would skip to its end.
         commitAtNs = System.nanoTime();

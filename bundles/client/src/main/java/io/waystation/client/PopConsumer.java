@@ -111,6 +111,7 @@ public final class PopConsumer implements AutoCloseable {
             Round round = new Round(messagesMax, deadlineNs, isFirst);
             List<PoppedMessage> popped = round.poll();
             if (!popped.isEmpty()) {
+                intercept(popped);
                 return popped;
             }
             if (deadlineNs - System.nanoTime() <= 0) {
@@ -118,6 +119,14 @@ public final class PopConsumer implements AutoCloseable {
                 return popped;
             }
             round.pauseIfShort();
+        }
+    }
+
+    private void intercept(List<PoppedMessage> popped) {
+        if (!core.interceptors().isEmpty()) {
+            List<ReceivedMessage> messages = new ArrayList<>(popped.size());
+            popped.forEach(each -> messages.add(each.message()));
+            core.interceptors().onPoll(options.group(), messages);
         }
     }
 

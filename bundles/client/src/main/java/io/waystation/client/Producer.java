@@ -101,6 +101,29 @@ public final class Producer implements AutoCloseable {
         if (closed.get()) {
             throw new WaystationException(Failure.CLOSED, "the producer is closed");
         }
+        if (core.interceptors().isEmpty()) {
+            return submit(message, synchronous, idListener);
+        }
+        // A separate future keeps interceptors from completing the send.
+        CompletableFuture<SendReceipt> result = new CompletableFuture<>();
+        try {
+            PendingSend send =
+                    submit(core.interceptors().onSend(message, result), synchronous, idListener);
+            CompletableFuture<Boolean> unused =
+                    send.future.handle(
+                            (receipt, failure) ->
+                                    failure == null
+                                            ? result.complete(receipt)
+                                            : result.completeExceptionally(failure));
+            return send;
+        } catch (RuntimeException e) {
+            result.completeExceptionally(e);
+            throw e;
+        }
+    }
+
+    private PendingSend submit(
+            Message message, boolean synchronous, java.util.function.Consumer<String> idListener) {
         long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(options.timeoutMs());
         PendingSend send =
                 new PendingSend(message, System.currentTimeMillis(), deadlineNs, synchronous);

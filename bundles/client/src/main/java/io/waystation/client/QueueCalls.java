@@ -111,7 +111,7 @@ final class QueueCalls {
      * broker does not support the query.
      */
     CompletableFuture<Long> storeTimeFrom(MessageQueue queue, long offset) {
-        return number(
+        return read(
                 queue,
                 earliestFrom(queue, offset),
                 response ->
@@ -125,7 +125,7 @@ final class QueueCalls {
      * the message has expired or the offset was skipped.
      */
     CompletableFuture<Long> missingFrom(MessageQueue queue, long offset) {
-        return number(
+        return read(
                 queue,
                 earliestFrom(queue, offset),
                 response -> response.optionalLong("missing", 0));
@@ -136,11 +136,11 @@ final class QueueCalls {
     }
 
     private CompletableFuture<Long> offset(MessageQueue queue, RemotingCommand request) {
-        return number(queue, request, response -> response.requiredLong("offset"));
+        return read(queue, request, response -> response.requiredLong("offset"));
     }
 
-    private CompletableFuture<Long> number(
-            MessageQueue queue, RemotingCommand request, Function<RemotingCommand, Long> read) {
+    private <T> CompletableFuture<T> read(
+            MessageQueue queue, RemotingCommand request, Function<RemotingCommand, T> read) {
         return readAddress(queue)
                 .thenCompose(
                         address ->
@@ -160,21 +160,50 @@ final class QueueCalls {
     /**
      * Fetches the offset at which a group starts in a queue for which it has no committed offset.
      */
-    CompletableFuture<Long> startOffset(String group, MessageQueue queue, StartFrom start) {
+    CompletableFuture<Long> startOffset(
+            String group, MessageQueue queue, StartFrom start, StartTime since) {
         if (start.isEarliest() || Names.isRetryTopic(queue.topic())) {
             return minOffset(queue);
         }
         if (start.isBrokersChoice()) {
-            // Fetch the end first. If the queue is empty, the broker may have no choice to offer,
-            // and a
-            // message that arrives after that response must not be skipped.
-            return maxOffset(queue)
+            return offsetSince(queue, since)
                     .thenCompose(
-                            end ->
+                            latest ->
                                     committed(group, queue, true)
-                                            .thenApply(offset -> offset.orElse(end)));
+                                            .thenApply(offset -> offset.orElse(latest)));
         }
-        return start.timeMs() >= 0 ? offsetAt(queue, start.timeMs()) : maxOffset(queue);
+        return start.timeMs() >= 0 ? offsetAt(queue, start.timeMs()) : offsetSince(queue, since);
+    }
+
+    /** Fetches the offset of the first message that was stored after a consumer had started. */
+    private CompletableFuture<Long> offsetSince(MessageQueue queue, StartTime since) {
+        long requestNs = System.nanoTime();
+        return read(
+                        queue,
+                        request(RequestCode.GET_MAX_OFFSET, queue),
+                        response -> {
+                            // Only Waystation 1.1.0 and later report their time.
+                            long nowMs =
+                                    response.optionalLong(WaystationRequestCode.TIME_FIELD, -1);
+                            long timeMs =
+                                    nowMs < 0 ? since.wallMs() : since.onBroker(nowMs, requestNs);
+                            return new SearchRange(timeMs, response.requiredLong("offset"));
+                        })
+                .thenCompose(
+                        range ->
+                                offsetAt(queue, range.fromMs)
+                                        .thenApply(first -> Math.min(first, range.endOffset)));
+    }
+
+    /** The messages from a time on. Those from the end offset on arrive during the search. */
+    private static final class SearchRange {
+        final long fromMs;
+        final long endOffset;
+
+        SearchRange(long fromMs, long endOffset) {
+            this.fromMs = fromMs;
+            this.endOffset = endOffset;
+        }
     }
 
     private CompletableFuture<OptionalLong> committed(

@@ -27,14 +27,17 @@ public final class StartFrom {
         return EARLIEST;
     }
 
-    /** Starts after the newest message. */
+    /**
+     * Starts at the first message that was stored after the consumer subscribed, also in queues
+     * that appear later.
+     */
     public static StartFrom latest() {
         return LATEST;
     }
 
     /**
      * Starts where RocketMQ's clients start by default: at the oldest message if the broker
-     * considers the queue new, and otherwise after the newest.
+     * considers the queue new, and otherwise like {@link #latest}.
      */
     public static StartFrom brokersChoice() {
         return BROKERS_CHOICE;

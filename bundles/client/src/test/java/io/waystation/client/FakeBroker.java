@@ -112,6 +112,7 @@ final class FakeBroker implements AutoCloseable {
                         .on(RequestCode.UPDATE_CONSUMER_OFFSET, this::commit)
                         .on(RequestCode.GET_MIN_OFFSET, (channel, in) -> offset(channel, in, 0))
                         .on(RequestCode.GET_MAX_OFFSET, this::maxOffset)
+                        .on(RequestCode.SEARCH_OFFSET_BY_TIMESTAMP, this::maxOffset)
                         .on(RequestCode.LOCK_BATCH_MQ, this::lock)
                         .on(RequestCode.UNLOCK_BATCH_MQ, this::unlock)
                         .on(RequestCode.CONSUMER_SEND_MSG_BACK, this::sendBack);

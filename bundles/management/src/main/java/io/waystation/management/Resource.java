@@ -1,5 +1,6 @@
 package io.waystation.management;
 
+import io.waystation.wire.message.Deduplication;
 import io.waystation.wire.message.Names;
 
 /** What an action concerns, which decides whether a role that is limited to names permits it. */
@@ -9,7 +10,7 @@ public record Resource(Kind kind, String name) {
     public static final Resource CLUSTER = new Resource(Kind.CLUSTER, "");
 
     /** The console's own consumer group, whose offsets mark the dead letters of all groups. */
-    public static final String CONSOLE_GROUP = "waystation-console";
+    public static final String CONSOLE_GROUP = Deduplication.EXEMPT_GROUP;
 
     /** Selects the patterns of a role that apply. */
     public enum Kind {

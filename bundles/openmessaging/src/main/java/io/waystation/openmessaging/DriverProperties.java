@@ -29,6 +29,7 @@ final class DriverProperties {
     static final String TRUST_STORE_PASSWORD = "trustStorePassword";
     static final String KEY_STORE = "keyStore";
     static final String KEY_STORE_PASSWORD = "keyStorePassword";
+    static final String OPEN_TELEMETRY = "openTelemetry";
     static final String CONSUME_FROM_WHERE = "consumeFromWhere";
 
     /** The system property that lists what the driver ignores instead of refusing. */
@@ -70,6 +71,7 @@ final class DriverProperties {
                     TRUST_STORE_PASSWORD,
                     KEY_STORE,
                     KEY_STORE_PASSWORD,
+                    OPEN_TELEMETRY,
                     CONSUME_FROM_WHERE);
 
     private final Map<String, String> values = new HashMap<>();

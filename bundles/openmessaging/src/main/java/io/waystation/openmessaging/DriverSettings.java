@@ -8,6 +8,8 @@ import io.openmessaging.api.OMSBuiltinKeys;
 import io.openmessaging.api.exception.OMSRuntimeException;
 import io.waystation.client.ClientOptions;
 import io.waystation.client.ConsumerOptions;
+import io.waystation.client.Interceptor;
+import io.waystation.client.OpenTelemetryInterceptor;
 import io.waystation.client.ProducerOptions;
 import io.waystation.client.StartFrom;
 import io.waystation.wire.Credentials;
@@ -105,8 +107,21 @@ final class DriverSettings {
                 ClientOptions.of(addresses.toString())
                         .tls(tls())
                         .trace(properties.flag(PropertyKeyConst.MSG_TRACE_SWITCH, false));
+        if (properties.flag(DriverProperties.OPEN_TELEMETRY, false)) {
+            options.interceptor(openTelemetry());
+        }
         String zone = text(PropertyKeyConst.DATA_CENTER);
         return zone == null ? options : options.zone(zone);
+    }
+
+    private static Interceptor openTelemetry() {
+        try {
+            return OpenTelemetryInterceptor.global();
+        } catch (NoClassDefFoundError e) {
+            throw new OMSRuntimeException(
+                    "openTelemetry=true needs io.opentelemetry:opentelemetry-api on the class path",
+                    e);
+        }
     }
 
     private TlsOptions tls() {

@@ -25,7 +25,7 @@ final class HeaderBuffer {
 
     /** Returns an empty buffer, which on an I/O thread is that thread's own. */
     static HeaderBuffer acquire() {
-        if (!FastThreadLocalThread.currentThreadHasFastThreadLocal()) {
+        if (!(Thread.currentThread() instanceof FastThreadLocalThread)) {
             // On an application's thread, a thread local would prevent unloading this library.
             return new HeaderBuffer();
         }

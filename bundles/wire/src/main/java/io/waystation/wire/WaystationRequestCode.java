@@ -110,5 +110,8 @@ public final class WaystationRequestCode {
      */
     public static final String POSITION_FIELD = "waystationPosition";
 
+    /** The field of a GET_MAX_OFFSET response with the broker's time, in epoch ms. */
+    public static final String TIME_FIELD = "waystationTime";
+
     private WaystationRequestCode() {}
 }

@@ -39,7 +39,8 @@ final class ClientSettings {
                 requested.toBuilder().setMetric(Metric.newBuilder().setOn(false));
         return switch (requested.getClientType()) {
             case PRODUCER -> CompletableFuture.completedFuture(forProducer(session, settings));
-            case PUSH_CONSUMER, SIMPLE_CONSUMER ->
+            // Clients report a refused call, but hide the reason for a refused stream.
+            case PUSH_CONSUMER, SIMPLE_CONSUMER, LITE_PUSH_CONSUMER, LITE_SIMPLE_CONSUMER ->
                     policy(session, requested.getSubscription())
                             .thenApply(policy -> forConsumer(policy, settings));
             default ->
@@ -47,6 +48,10 @@ final class ClientSettings {
                             Code.UNRECOGNIZED_CLIENT_TYPE,
                             "the client must be a producer, a push consumer or a simple consumer");
         };
+    }
+
+    static boolean isLite(ClientType type) {
+        return type == ClientType.LITE_PUSH_CONSUMER || type == ClientType.LITE_SIMPLE_CONSUMER;
     }
 
     private static Settings forProducer(ClientSession session, Settings.Builder settings) {
@@ -75,6 +80,10 @@ final class ClientSettings {
     private static Settings forConsumer(GroupPolicy policy, Settings.Builder settings) {
         Subscription.Builder subscription =
                 settings.getSubscriptionBuilder().setFifo(policy.isOrdered());
+        if (isLite(settings.getClientType())) {
+            // Without a quota, the client would report that as the reason, and never ask.
+            subscription.setLiteSubscriptionQuota(1).setMaxLiteTopicSize(Integer.MAX_VALUE);
+        }
         if (settings.getClientType() == ClientType.PUSH_CONSUMER) {
             subscription
                     .setReceiveBatchSize(RECEIVE_BATCH_SIZE)

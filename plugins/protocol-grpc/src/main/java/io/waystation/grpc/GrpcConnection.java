@@ -143,4 +143,9 @@ final class GrpcConnection extends ChannelInboundHandlerAdapter implements Conne
             stream.addTopic(topic);
         }
     }
+
+    boolean isLiteConsumer(ClientSession session) {
+        TelemetryStream stream = telemetry.get(session);
+        return stream != null && stream.isLiteConsumer();
+    }
 }

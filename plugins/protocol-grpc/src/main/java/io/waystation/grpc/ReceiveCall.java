@@ -34,6 +34,12 @@ final class ReceiveCall {
     /** Sends all responses but the last, which it returns. */
     static CompletionStage<ReceiveMessageResponse> receive(
             Call<ReceiveMessageResponse> call, ReceiveMessageRequest request) {
+        if (call.connection().isLiteConsumer(call.session())) {
+            // It would get the messages of all lite topics under its topic.
+            throw new RefusedException(
+                    Code.NOT_IMPLEMENTED,
+                    "lite consumers are not supported; use a simple or push consumer");
+        }
         TopicConsumer consumer = call.session().consumer(request.getGroup().getName());
         Resource topic = request.getMessageQueue().getTopic();
         return consumer.receive(convert(call, request))

@@ -33,6 +33,7 @@ final class TelemetryStream extends ServerCall.Listener<byte[]> {
 
     private @Nullable ClientSession session;
     private boolean isProducer;
+    private boolean isLiteConsumer;
     private boolean isReadDue;
 
     private TelemetryStream(Call<TelemetryCommand> call, ServerCall<?, ?> stream) {
@@ -78,6 +79,7 @@ final class TelemetryStream extends ServerCall.Listener<byte[]> {
             return;
         }
         isProducer = requested.getClientType() == ClientType.PRODUCER;
+        isLiteConsumer = ClientSettings.isLite(requested.getClientType());
         if (isProducer) {
             if (requested.getPublishing().getTopicsCount() > TOPICS_MAX) {
                 throw new RefusedException(
@@ -99,6 +101,10 @@ final class TelemetryStream extends ServerCall.Listener<byte[]> {
         }
         send(TelemetryCommand.newBuilder().setStatus(Statuses.OK).setSettings(settings).build());
         readNext();
+    }
+
+    boolean isLiteConsumer() {
+        return isLiteConsumer;
     }
 
     /** Makes a producer answer the checks of a topic that it has not declared. */

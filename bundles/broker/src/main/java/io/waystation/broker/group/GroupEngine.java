@@ -219,7 +219,14 @@ public final class GroupEngine {
                         disk,
                         storage);
         sendQueue = new SendQueue(executor, commands, sends);
-        jmsLog = new JmsLog(store, pipeline, disk, sends, commands, isEverySiteAtLevel4);
+        jmsLog =
+                new JmsLog(
+                        store,
+                        pipeline,
+                        disk,
+                        sends,
+                        commands,
+                        new JmsLog.Levels(isEverySiteAtLevel4, levels::isAtLevel5));
         replica = new ReplicaView(lifecycle, epochs, site, store, pipeline, sendQueue::queuedBytes);
         locks = new LockWriter(state, overlay, pipeline, clock, commands);
         pops =

@@ -115,7 +115,7 @@ final class AdminRequests {
                     done(
                             () ->
                                     clients.sendAsOperator(
-                                            destination(request),
+                                            target(request.get(JmsField.DESTINATION)),
                                             JmsFields.decode(request.get(JmsField.MESSAGE))));
             case LIST_TRANSACTIONS ->
                     new JmsFields()
@@ -128,6 +128,13 @@ final class AdminRequests {
             case ROLLBACK_TRANSACTION -> done(() -> branches.completeHeuristically(request, false));
             case FORGET_TRANSACTION -> done(() -> branches.forget(caller, request));
         };
+    }
+
+    /** A queue is created as by any producer. A new topic would only discard the message. */
+    private Destination target(JmsAddress address) {
+        return address.kind() == JmsAddress.Kind.QUEUE
+                ? catalog.use(address)
+                : catalog.get(address);
     }
 
     private Destination destination(JmsFields request) {

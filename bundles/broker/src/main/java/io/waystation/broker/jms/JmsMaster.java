@@ -1,5 +1,6 @@
 package io.waystation.broker.jms;
 
+import io.waystation.broker.group.alarm.IgnoredProperties;
 import io.waystation.broker.group.config.GroupSetup;
 import io.waystation.broker.group.jms.JmsPorts;
 import io.waystation.broker.jms.bridge.Bridges;
@@ -107,6 +108,7 @@ final class JmsMaster {
                 new ClientRequests(
                         store,
                         new DestinationStorage(ports.storage(), ports.view()),
+                        new IgnoredProperties(ports.alarms(), clock),
                         cluster + "/" + setup.group(),
                         wakeUp);
 
@@ -272,6 +274,7 @@ final class JmsMaster {
         boolean hasMoreToDistribute = clients.resumeFanOut();
         boolean hasMoreToMerge = deleted.maintain();
         boolean hasMoreToSweep = sweeper.sweep(clock.wallMs());
+        boolean hasMoreKeys = clients.sweepKeys();
         store.queues().reportOverflows(queue -> alarms.raise(overflowed(queue), OVERFLOW_ALARM_MS));
         rows.checkpoint();
         boolean hasMore =
@@ -279,6 +282,7 @@ final class JmsMaster {
                         || hasMoreToDistribute
                         || hasMoreToMerge
                         || hasMoreToSweep
+                        || hasMoreKeys
                         || relocateBefore > 0;
         rows.afterCommit(
                 () -> {

@@ -142,6 +142,7 @@ final class BrokerEvents {
                 return;
             }
             ReplicaResources home = broker.home;
+            broker.services.siteChanged();
             broker.routes.siteChanged();
             if (home != null
                     && broker.engine.site().isMaster()

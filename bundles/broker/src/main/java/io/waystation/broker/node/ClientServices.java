@@ -132,8 +132,12 @@ final class ClientServices implements AutoCloseable {
                         sessions,
                         new SendProcessor(
                                 context,
-                                engine.site(),
-                                engine.sends(),
+                                new SendProcessor.Parts(
+                                        engine.site(),
+                                        engine.sends(),
+                                        engine.pending(),
+                                        engine.master(),
+                                        engine.alarms()),
                                 sessions,
                                 deduplicator,
                                 forwarder),
@@ -182,6 +186,11 @@ final class ClientServices implements AutoCloseable {
 
     TransactionProcessor transactions() {
         return transactions;
+    }
+
+    /** Called when this site's role changes. A mirror's messages arrive without a send. */
+    void siteChanged() {
+        deduplicator.forgetSends();
     }
 
     /**

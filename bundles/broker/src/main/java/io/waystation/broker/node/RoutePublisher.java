@@ -282,7 +282,8 @@ public final class RoutePublisher {
                         topic.name(),
                         topic.readQueues(),
                         topic.writeQueues(),
-                        topic.permissions() & ~TopicSettings.MESSAGE_TYPE,
+                        topic.permissions()
+                                & ~(TopicSettings.MESSAGE_TYPE | TopicSettings.DUPLICATE_WINDOW),
                         topic.systemFlag()));
     }
 }

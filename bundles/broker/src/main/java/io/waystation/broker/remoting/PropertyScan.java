@@ -2,6 +2,7 @@ package io.waystation.broker.remoting;
 
 import io.waystation.broker.group.format.KeyHash;
 import io.waystation.spi.log.MessageEntry;
+import io.waystation.wire.message.Deduplication;
 import io.waystation.wire.message.PropertyName;
 
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,9 @@ public final class PropertyScan {
      * milliseconds since the epoch.
      */
     public static final String START_DELIVER_TIME = "__STARTDELIVERTIME";
+
+    /** The property of a message that only cancels a scheduled message, whose id it holds. */
+    private static final String CANCELLED_KEY = "TIMER_DEL_UNIQKEY";
 
     private static final byte NAME_END = 1;
     private static final byte VALUE_END = 2;
@@ -40,6 +44,15 @@ public final class PropertyScan {
     private final Value replyTo = new Value(PropertyName.REPLY_TO_CLIENT);
     private final Value startDeliverTime = new Value(START_DELIVER_TIME);
     private final Value receipt = new Value(PropertyName.POP_CK);
+    private final Value cancelledKey = new Value(CANCELLED_KEY);
+    private final Value[] ignored = {
+        new Value("__LITE_TOPIC"),
+        new Value("_SYS_MSG_PRIORITY_"),
+        new Value("INNER_MULTI_DISPATCH")
+    };
+    private final Value[] deduplication = {
+        new Value(Deduplication.KEY), new Value(Deduplication.ARTEMIS_KEY)
+    };
     private final Value[] all = {
         startDeliverTime,
         receipt,
@@ -55,7 +68,13 @@ public final class PropertyScan {
         timerOut,
         producerGroup,
         immunity,
-        replyTo
+        replyTo,
+        cancelledKey,
+        ignored[0],
+        ignored[1],
+        ignored[2],
+        deduplication[0],
+        deduplication[1]
     };
     private ByteBuffer in = ByteBuffer.allocate(0);
     private int keyCount;
@@ -250,6 +269,31 @@ public final class PropertyScan {
     /** Returns whether the message is a half message. */
     public boolean isTransaction() {
         return "true".equals(text(transaction));
+    }
+
+    /** Returns the id of the message to cancel, or null unless this message has a timer too. */
+    public @Nullable String cancelledKey() {
+        boolean hasTimer = deliverAt.isPresent() || delaySeconds.isPresent() || delayMs.isPresent();
+        return hasTimer && !delay.isPresent() ? text(cancelledKey) : null;
+    }
+
+    /** Returns the name of a property on which only RocketMQ acts, or null if there is none. */
+    public @Nullable String ignoredProperty() {
+        return firstName(ignored);
+    }
+
+    /** Returns the name of the property that has a deduplication key, or null if there is none. */
+    public @Nullable String deduplicationProperty() {
+        return firstName(deduplication);
+    }
+
+    private static @Nullable String firstName(Value[] values) {
+        for (Value value : values) {
+            if (value.isPresent()) {
+                return new String(value.name, StandardCharsets.UTF_8);
+            }
+        }
+        return null;
     }
 
     private @Nullable String text(Value value) {

@@ -592,4 +592,9 @@ public final class LocalCluster implements AutoCloseable {
             links.close();
         }
     }
+
+    /** Signs in to a node as its local user. The caller closes the client. */
+    ApiClient api(String name) {
+        return file.node(name).api(plan());
+    }
 }

@@ -18,6 +18,7 @@ import io.waystation.launcher.text.ControlCharacters;
 import io.waystation.launcher.text.Terminal;
 import io.waystation.spi.store.BackupSettings;
 import io.waystation.wire.Credentials;
+import io.waystation.wire.net.RemotingOptions;
 import io.waystation.wire.net.TlsOptions;
 
 import org.jspecify.annotations.Nullable;
@@ -145,6 +146,12 @@ public abstract class ClusterCommand implements Callable<Integer> {
                 .ownBrokersOnly(!isApplication())
                 .callTimeoutMs(timeoutMs)
                 .connectTimeoutMs(Math.min(timeoutMs, CONNECT_MS_MAX));
+    }
+
+    /** Returns the TLS options and credentials for a connection of the command's own. */
+    protected final RemotingOptions remotingOptions() throws IOException {
+        Optional<Credentials> credentials = credentials();
+        return new RemotingOptions().tls(withCertificate(tls())).credentials(() -> credentials);
     }
 
     private TlsOptions withCertificate(TlsOptions tls) throws IOException {

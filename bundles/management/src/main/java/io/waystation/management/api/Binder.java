@@ -57,27 +57,28 @@ record Binder(boolean isLenient) {
 
     /**
      * Rejects request fields that match no parameter of the endpoint, except those that a lenient
-     * binder ignores.
+     * binder ignores, which it returns.
      */
-    void checkUnknown(JsonNode object, List<Parameter> parameters) {
+    List<String> checkUnknown(JsonNode object, List<Parameter> parameters) {
         List<String> known = parameters.stream().map(Parameter::getName).toList();
-        object.fieldNames()
-                .forEachRemaining(
-                        field -> {
-                            boolean isIgnored =
-                                    isLenient
-                                            && !(known.contains("preview")
-                                                    && MISSPELT_PREVIEW.matcher(field).matches());
-                            if (!isIgnored && known.stream().noneMatch(field::equalsIgnoreCase)) {
-                                throw Reason.INVALID
-                                        .because(
-                                                "FIELD_UNKNOWN",
-                                                "Unknown field \"{0}\"; the fields are {1}",
-                                                field,
-                                                known)
-                                        .at(field);
-                            }
-                        });
+        List<String> unknown =
+                object.propertyStream()
+                        .map(Map.Entry::getKey)
+                        .filter(field -> known.stream().noneMatch(field::equalsIgnoreCase))
+                        .toList();
+        for (String field : unknown) {
+            if (!isLenient
+                    || (known.contains("preview") && MISSPELT_PREVIEW.matcher(field).matches())) {
+                throw Reason.INVALID
+                        .because(
+                                "FIELD_UNKNOWN",
+                                "Unknown field \"{0}\"; the fields are {1}",
+                                field,
+                                known)
+                        .at(field);
+            }
+        }
+        return unknown;
     }
 
     /** Returns the value of the field that has the parameter's name, in any letter case. */

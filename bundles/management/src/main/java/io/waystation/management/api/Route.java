@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.TextNode;
 
 import io.waystation.management.Body;
 import io.waystation.management.Endpoint;
+import io.waystation.management.IgnoredFields;
 import io.waystation.management.ManagementException.Reason;
 
 import org.jspecify.annotations.Nullable;
@@ -84,7 +85,8 @@ record Route(String verb, List<String> segments, Endpoint endpoint, Method metho
                 .filter(
                         each ->
                                 !each.isAnnotationPresent(Body.class)
-                                        && each.getType() != OutputStream.class)
+                                        && each.getType() != OutputStream.class
+                                        && each.getType() != IgnoredFields.class)
                 .toList();
     }
 
@@ -164,11 +166,13 @@ record Route(String verb, List<String> segments, Endpoint endpoint, Method metho
                             name, value, parameters[arguments.size()].getParameterizedType()));
         }
         JsonNode source = fieldSource(binder, query, body);
-        binder.checkUnknown(source, fields());
+        List<String> ignored = binder.checkUnknown(source, fields());
         for (Parameter parameter :
                 List.of(parameters).subList(arguments.size(), parameters.length)) {
             if (parameter.getType() == OutputStream.class) {
                 arguments.add(response.begin(200, Map.of("Content-Type", BINARY)));
+            } else if (parameter.getType() == IgnoredFields.class) {
+                arguments.add(new IgnoredFields(ignored));
             } else if (parameter.isAnnotationPresent(Body.class)) {
                 arguments.add(
                         isUpload()

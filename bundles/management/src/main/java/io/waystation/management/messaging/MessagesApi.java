@@ -2,15 +2,22 @@ package io.waystation.management.messaging;
 
 import io.waystation.management.Default;
 import io.waystation.management.Endpoint;
+import io.waystation.management.IgnoredFields;
 import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /** The HTTP routes for messages. The name in the path is the topic. */
 public record MessagesApi(Messages messages) {
 
     record Sent(String id) {}
+
+    record Accepted(String id, List<String> ignoredFields) {}
 
     @Endpoint(
             route = "GET /messages/{name}",
@@ -33,20 +40,28 @@ public record MessagesApi(Messages messages) {
             action = "SEND_MESSAGE",
             summary = "Sends a message",
             lenient = true)
-    Sent send(
+    Accepted send(
             String name,
             @Default("") String tag,
             @Default("") String key,
-            @Default("") String body,
-            @Default("") Map<String, String> userProperties) {
-        return new Sent(
-                messages.send(
-                        new MessageDraft(
-                                name,
-                                tag,
-                                key.isEmpty() ? List.of() : List.of(key),
-                                userProperties,
-                                body)));
+            @Nullable String body,
+            @Default("") Map<String, String> userProperties,
+            IgnoredFields ignored) {
+        if (body == null && !ignored.names().isEmpty()) {
+            // The request is most likely the payload itself, which would be lost.
+            throw Reason.INVALID
+                    .because(
+                            "MESSAGE_BODY_MISSING",
+                            "The field \"body\" is missing, and the fields {0} are unknown. Put the"
+                                    + " content of the message in \"body\", as a string",
+                            ignored.names())
+                    .at("body");
+        }
+        List<String> keys = key.isEmpty() ? List.of() : List.of(key);
+        MessageDraft draft =
+                new MessageDraft(
+                        name, tag, keys, userProperties, Objects.requireNonNullElse(body, ""));
+        return new Accepted(messages.send(draft), ignored.names());
     }
 
     @Endpoint(

@@ -18,6 +18,7 @@ import io.waystation.management.core.connect.Load;
 import io.waystation.management.core.connect.Topic;
 import io.waystation.wire.body.QueueData;
 import io.waystation.wire.body.TopicConfig;
+import io.waystation.wire.message.Deduplication;
 
 import java.util.Collection;
 import java.util.List;
@@ -246,7 +247,8 @@ public final class Topics {
                         seen.readable(),
                         seen.writable(),
                         seen.ordered(),
-                        isOn);
+                        isOn,
+                        seen.duplicateWindowSeconds());
         change(CHANGE_LOCAL_FIRST, seen, desired);
         return desired;
     }
@@ -320,6 +322,15 @@ public final class Topics {
         if (topic.writeQueues() != 0) {
             checkQueues(topic.writeQueues());
         }
+        int window = topic.duplicateWindowSeconds();
+        if (window < 0 || window > Topic.DUPLICATE_WINDOW_SECONDS_MAX) {
+            throw Reason.INVALID
+                    .because(
+                            "DUPLICATE_WINDOW",
+                            "The duplicate window must be 0 to {0} seconds",
+                            Topic.DUPLICATE_WINDOW_SECONDS_MAX)
+                    .at("duplicateWindowSeconds");
+        }
         int perm =
                 (topic.readable() ? QueueData.PERM_READ : 0)
                         | (topic.writable() ? QueueData.PERM_WRITE : 0);
@@ -329,7 +340,10 @@ public final class Topics {
                         topic.writeQueues(),
                         perm,
                         topic.ordered())
-                .with(TopicConfig.LOCAL_FIRST, Boolean.toString(topic.localFirst()));
+                .with(TopicConfig.LOCAL_FIRST, Boolean.toString(topic.localFirst()))
+                .with(
+                        Deduplication.WINDOW_ATTRIBUTE,
+                        Integer.toString(topic.duplicateWindowSeconds()));
     }
 
     private static void checkQueues(int queues) {

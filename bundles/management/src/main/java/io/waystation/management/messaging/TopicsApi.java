@@ -74,7 +74,8 @@ public record TopicsApi(Topics topics) {
             @Nullable Integer writeQueues,
             @Nullable Boolean readable,
             @Nullable Boolean writable,
-            @Nullable Boolean ordered) {
+            @Nullable Boolean ordered,
+            @Nullable Integer duplicateWindowSeconds) {
         Topic seen = get(name);
         Topic wanted =
                 new Topic(
@@ -84,7 +85,9 @@ public record TopicsApi(Topics topics) {
                         Objects.requireNonNullElse(readable, seen.readable()),
                         Objects.requireNonNullElse(writable, seen.writable()),
                         Objects.requireNonNullElse(ordered, seen.ordered()),
-                        seen.localFirst());
+                        seen.localFirst(),
+                        Objects.requireNonNullElse(
+                                duplicateWindowSeconds, seen.duplicateWindowSeconds()));
         topics.change(seen, wanted);
         return wanted;
     }

@@ -111,8 +111,9 @@ public enum JmsCommand {
     LIST_CONSUMERS,
 
     /**
-     * Sends the envelope in the request field {@code MESSAGE} to the existing destination in {@code
-     * DESTINATION}. A repeated request sends it again.
+     * Sends the envelope in the request field {@code MESSAGE} to the destination in {@code
+     * DESTINATION}, which must exist unless it is a queue that is created on first use. A repeated
+     * request sends it again.
      */
     SEND_MESSAGE,
 

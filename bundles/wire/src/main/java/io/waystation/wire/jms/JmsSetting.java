@@ -1,6 +1,7 @@
 package io.waystation.wire.jms;
 
 import io.waystation.wire.CodedMessage;
+import io.waystation.wire.message.Deduplication;
 
 import org.jspecify.annotations.Nullable;
 
@@ -61,7 +62,10 @@ public enum JmsSetting {
     SUBSCRIPTION_EXPIRY_MS("subscriptionExpiryMs", 0L, Long.MAX_VALUE),
 
     /** The idle time after which an empty, auto-created destination is deleted; 0 is never. */
-    AUTO_DELETE_MS("autoDeleteMs", 86_400_000L, Long.MAX_VALUE);
+    AUTO_DELETE_MS("autoDeleteMs", 86_400_000L, Long.MAX_VALUE),
+
+    /** The time within which a send with the same deduplication key is dropped; 0 is never. */
+    DUPLICATE_WINDOW_MS("duplicateWindowMs", 0L, Deduplication.WINDOW_SECONDS_MAX * 1_000L);
 
     /** A full subscription refuses or blocks its topic's producers. */
     public static final String REFUSE = "refuse";

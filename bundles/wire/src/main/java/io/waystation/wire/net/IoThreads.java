@@ -2,8 +2,6 @@ package io.waystation.wire.net;
 
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 
 import java.util.concurrent.ThreadFactory;
@@ -46,12 +44,12 @@ public final class IoThreads implements AutoCloseable {
         budget = MemoryBudget.ofProcess();
     }
 
+    // Its replacement is missing in Netty 4.1, which Spring Boot 2 and 3 impose on applications.
+    @SuppressWarnings("deprecation")
     private IoThreads(ThreadFactory factory, int count, MemoryBudget budget) {
         this.budget = budget;
         int cores = Math.max(DEFAULT_MIN, Runtime.getRuntime().availableProcessors());
-        group =
-                new MultiThreadIoEventLoopGroup(
-                        count == 0 ? cores : count, factory, NioIoHandler.newFactory());
+        group = new io.netty.channel.nio.NioEventLoopGroup(count == 0 ? cores : count, factory);
     }
 
     /**

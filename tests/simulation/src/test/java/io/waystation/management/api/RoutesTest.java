@@ -17,7 +17,6 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /** Checks the routes of a node with all optional plugins. */
 final class RoutesTest {
@@ -28,7 +27,7 @@ final class RoutesTest {
         for (Route route : ROUTES.all()) {
             Class<?> type = route.method().getDeclaringClass();
             assertEquals(
-                    Stream.of(OptionalPlugin.values())
+                    OptionalBundles.FEATURES.stream()
                             .filter(
                                     each ->
                                             OptionalBundles.feature(each)

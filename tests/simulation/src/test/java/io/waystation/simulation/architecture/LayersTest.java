@@ -148,7 +148,8 @@ class LayersTest {
                     .definedBy(
                             "io.waystation.replication.masterslave..",
                             "io.waystation.drlink..",
-                            "io.waystation.grpc..")
+                            "io.waystation.grpc..",
+                            "io.waystation.http..")
                     .layer(RAFT_PLUGIN)
                     .definedBy("io.waystation.replication.raft..")
                     .layer(MANAGEMENT)

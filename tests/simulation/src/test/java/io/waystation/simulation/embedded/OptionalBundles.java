@@ -20,39 +20,41 @@ import java.util.Map;
 import java.util.jar.Attributes;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
-import java.util.stream.Stream;
 
 /**
  * The optional plugins of embedded nodes. Each jar is only a manifest, whose activator starts the
  * plugin's feature from the class path.
  */
 public final class OptionalBundles implements BundleActivator {
+    /** The plugins that are management features. {@code Gateways} installs protocols. */
+    public static final List<OptionalPlugin> FEATURES =
+            List.of(OptionalPlugin.MIGRATION_ROCKETMQ, OptionalPlugin.MIGRATION_JMS);
+
     private ServiceTracker<Management, NodeServices> tracker;
 
     public static ManagementFeature feature(OptionalPlugin plugin) {
         return switch (plugin) {
             case MIGRATION_ROCKETMQ -> new MigrationFeature();
             case MIGRATION_JMS -> new BridgeFeature();
+            case PROTOCOL_HTTP -> throw new IllegalArgumentException(plugin + " has no feature");
         };
     }
 
     /** Returns the endpoint classes of all optional plugins. */
     public static List<Class<?>> endpoints() {
-        return Stream.of(OptionalPlugin.values())
-                .flatMap(each -> feature(each).endpoints().stream())
-                .toList();
+        return FEATURES.stream().flatMap(each -> feature(each).endpoints().stream()).toList();
     }
 
     /** Installs all optional plugins on a cluster. */
     public static void installAll(NodeApi administrator) {
-        for (OptionalPlugin plugin : OptionalPlugin.values()) {
+        for (OptionalPlugin plugin : FEATURES) {
             administrator.put("/optional-plugins/" + plugin.symbolicName(), Map.of());
         }
     }
 
     static void writeTo(Path installation) throws IOException {
         Path directory = Files.createDirectories(installation.resolve("optional-plugins"));
-        for (OptionalPlugin plugin : OptionalPlugin.values()) {
+        for (OptionalPlugin plugin : FEATURES) {
             Manifest manifest = new Manifest();
             Attributes headers = manifest.getMainAttributes();
             headers.putValue("Manifest-Version", "1.0");

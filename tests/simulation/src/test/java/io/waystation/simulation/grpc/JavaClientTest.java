@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import apache.rocketmq.v2.Code;
+
 import com.fasterxml.jackson.databind.JsonNode;
 
 import io.waystation.simulation.embedded.NodeApi;
@@ -15,12 +17,14 @@ import org.apache.rocketmq.client.apis.ClientException;
 import org.apache.rocketmq.client.apis.consumer.ConsumeResult;
 import org.apache.rocketmq.client.apis.consumer.FilterExpression;
 import org.apache.rocketmq.client.apis.consumer.FilterExpressionType;
+import org.apache.rocketmq.client.apis.consumer.LiteSimpleConsumer;
 import org.apache.rocketmq.client.apis.consumer.SimpleConsumer;
 import org.apache.rocketmq.client.apis.message.MessageView;
 import org.apache.rocketmq.client.apis.producer.Producer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.AfterParameterizedClassInvocation;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
@@ -372,5 +376,16 @@ final class JavaClientTest {
             simple.ack(message);
         }
         return polled.size();
+    }
+
+    @Test
+    void aLiteConsumerLearnsThatItIsNotImplemented() throws Exception {
+        LiteSimpleConsumer lite = clients.lite(topic, topic);
+        for (Executable call :
+                List.<Executable>of(
+                        () -> lite.subscribeLite("session"), () -> lite.receive(1, INVISIBLE))) {
+            String message = assertThrows(ClientException.class, call).getMessage();
+            assertTrue(message.contains("response-code=" + Code.NOT_IMPLEMENTED_VALUE), message);
+        }
     }
 }

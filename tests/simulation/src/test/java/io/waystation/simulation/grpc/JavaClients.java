@@ -5,6 +5,7 @@ import org.apache.rocketmq.client.apis.ClientException;
 import org.apache.rocketmq.client.apis.ClientServiceProvider;
 import org.apache.rocketmq.client.apis.SessionCredentials;
 import org.apache.rocketmq.client.apis.consumer.FilterExpression;
+import org.apache.rocketmq.client.apis.consumer.LiteSimpleConsumer;
 import org.apache.rocketmq.client.apis.consumer.MessageListener;
 import org.apache.rocketmq.client.apis.consumer.SimpleConsumer;
 import org.apache.rocketmq.client.apis.message.MessageBuilder;
@@ -124,6 +125,16 @@ final class JavaClients implements AutoCloseable {
                         .setConsumerGroup(group)
                         .setSubscriptionExpressions(new HashMap<>(Map.of(topic, filter)))
                         .setMessageListener(listener)
+                        .build());
+    }
+
+    LiteSimpleConsumer lite(String group, String topic) throws ClientException {
+        return add(
+                PROVIDER.newLiteSimpleConsumerBuilder()
+                        .setClientConfiguration(configuration)
+                        .setConsumerGroup(group)
+                        .bindTopic(topic)
+                        .setAwaitDuration(Duration.ofSeconds(2))
                         .build());
     }
 

@@ -174,6 +174,24 @@ final class HttpApiTest {
     }
 
     @Test
+    void aSendReportsItsUnknownFieldsAndNeverTakesThemForAnEmptyMessage() {
+        admin.post("/topics", Map.of("name", "Guessed", "queues", 1));
+        ApiException refused =
+                assertThrows(
+                        ApiException.class,
+                        () -> admin.post("/messages/Guessed", Map.of("item", "ticket")));
+        assertTrue(refused.getMessage().contains("[item] are unknown"), refused.getMessage());
+
+        JsonNode sent = admin.post("/messages/Guessed", Map.of("body", "a", "delaySeconds", 5));
+        assertEquals("[\"delaySeconds\"]", sent.path("ignoredFields").toString());
+        assertEquals(
+                "[]",
+                admin.post("/messages/Guessed", Map.of("tag", "empty"))
+                        .path("ignoredFields")
+                        .toString());
+    }
+
+    @Test
     void managesUsersAndSessions() {
         admin.post("/users", Map.of("name", "bob", "role", "viewer", "password", PASSWORD));
         admin.post("/users/bob", Map.of("role", "operator"));

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.api.parallel.ResourceLock;
@@ -27,8 +28,12 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 
 /** Tests the output and exit codes of the installed command line, on which scripts rely. */
 @Execution(ExecutionMode.CONCURRENT)
@@ -189,6 +194,55 @@ final class CommandLineTest extends ClientTest {
     private static JsonNode json(Outcome outcome) throws IOException {
         assertEquals(0, outcome.code(), outcome::err);
         return new ObjectMapper().readTree(outcome.out());
+    }
+
+    @Test
+    void receiveConsumesNothingThatItCannotWrite(@TempDir Path directory) throws Exception {
+        Path file = Files.write(directory.resolve("body"), new byte[] {0, '\n', -1});
+        run("send", topic, "--file", file.toString()).requireSuccess();
+
+        Outcome full = runInto("/dev/full", "receive", topic, "--group", group);
+        assertEquals(1, full.code(), full::err);
+        assertTrue(full.err().contains("Cannot write to standard output"), full.err());
+
+        Path output = directory.resolve("output");
+        runInto(output.toString(), "receive", topic, "--group", group, "--follow", "--count", "1")
+                .requireSuccess();
+        assertArrayEquals(new byte[] {0, '\n', -1, '\n'}, Files.readAllBytes(output));
+    }
+
+    @Test
+    void followWaitsForItsTopic() throws Exception {
+        CompletableFuture<Outcome> following =
+                CompletableFuture.supplyAsync(
+                        () -> run("receive", topic, "--follow", "--count", "12", "--json"));
+        for (int i = 0; i < 12; i++) {
+            run("send", topic, "body " + i).requireSuccess();
+        }
+        assertEquals(12, following.join().requireSuccess().lines().count());
+    }
+
+    @Test
+    void jmsSendCreatesAQueueAndJmsReceiveConsumesWhatItHasWritten() throws Exception {
+        Path home = server().directory();
+        for (String body : List.of("a", "b", "c")) {
+            CommandLine.runOnNode(home, "jms", "send", topic, body, "--property", "name=" + body)
+                    .requireSuccess();
+        }
+        assertEquals(1, runInto("/dev/full", "jms", "receive", topic).code());
+
+        assertEquals(
+                "b",
+                json(run("jms", "receive", topic, "--selector", "name = 'b'", "--json"))
+                        .path("body")
+                        .asText());
+        assertEquals("a\nc\n", runProcess("", "jms", "receive", topic).requireSuccess());
+        assertEquals("", run("jms", "receive", topic, "--json").requireSuccess());
+    }
+
+    private Outcome runInto(String output, String... arguments) throws Exception {
+        List<String> redirection = List.of("sh", "-c", "exec \"$@\" > \"$0\"", output);
+        return CommandLine.run(redirection, Map.of(), "", withNameServer(arguments));
     }
 
     private Outcome run(String... arguments) {

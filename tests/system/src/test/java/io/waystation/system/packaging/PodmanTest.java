@@ -2,8 +2,15 @@ package io.waystation.system.packaging;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.client.ClientOptions;
+import io.waystation.client.Message;
+import io.waystation.client.Producer;
+import io.waystation.client.ProducerOptions;
+import io.waystation.client.Waystation;
 import io.waystation.system.server.Locations;
+import io.waystation.test.WaystationContainer;
 
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
@@ -68,6 +75,45 @@ final class PodmanTest {
                             .lines()
                             .toList());
             assertEquals(List.of("hello"), receive(machine, COMPOSED));
+        }
+    }
+
+    @Test
+    void testcontainersStartsANodeThatTheTestCanReach() throws Exception {
+        Image image = Image.current();
+        try (Podman machine = new Podman("testcontainers")) {
+            String output =
+                    machine.run(
+                            """
+                            docker load --input "$1"/*.tar
+                            cd "$2/tests/system/target"
+                            # Testcontainers would download the image of its reaper.
+                            TESTCONTAINERS_RYUK_DISABLED=true "$3/bin/java" -cp "test-classes:$(cat test.classpath)" "$4" $5
+                            """,
+                            image.directory(),
+                            Locations.root(),
+                            System.getProperty("java.home"),
+                            ContainerUser.class.getName(),
+                            image.name());
+            assertTrue(output.contains("Stored at offset 0"), output);
+        }
+    }
+
+    /** Runs on the machine, as an application's test would. */
+    static final class ContainerUser {
+        private ContainerUser() {}
+
+        public static void main(String[] arguments) {
+            try (WaystationContainer broker = new WaystationContainer(arguments[0])) {
+                broker.start();
+                try (Waystation client =
+                        Waystation.connect(ClientOptions.of(broker.nameServers()))) {
+                    Producer producer = client.producer(ProducerOptions.group("shop"));
+                    System.out.println(
+                            "Stored at offset "
+                                    + producer.send(Message.of("orders", "a")).offset());
+                }
+            }
         }
     }
 

@@ -80,7 +80,7 @@ final class SdkTest {
     @Test
     void everyLibraryOfTheBomHasSourcesAndJavadoc() throws Exception {
         assertEquals(
-                "8",
+                "9",
                 Shell.HOST.run(
                         """
                         cd "$1/maven/io/waystation"
@@ -95,7 +95,7 @@ final class SdkTest {
     }
 
     /** Uses a local repository of its own, so that our libraries can only come from the package. */
-    private static void maven(Path project, String arguments) throws Exception {
+    static void maven(Path project, String arguments) throws Exception {
         Shell.HOST.run(
                 """
                 cd "$1"

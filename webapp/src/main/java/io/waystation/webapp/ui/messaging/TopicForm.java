@@ -29,6 +29,7 @@ final class TopicForm {
     private final Checkbox writable;
     private final Checkbox drained;
     private final Checkbox localFirst;
+    private final IntegerField duplicateWindow;
 
     TopicForm(ConsoleView view) {
         this.view = view;
@@ -42,6 +43,9 @@ final class TopicForm {
         drained = new Checkbox(view.getTranslation("topics.drained"));
         drained.setId("topic-drained");
         localFirst = new Checkbox(view.getTranslation("topics.localFirst"));
+        duplicateWindow = new IntegerField(view.getTranslation("topics.duplicateWindow"));
+        duplicateWindow.setId("topic-duplicate-window");
+        duplicateWindow.setValue(0);
     }
 
     void create(Predicate<String> exists) {
@@ -68,6 +72,7 @@ final class TopicForm {
         readable.setValue(current.readable());
         writable.setValue(current.writable());
         localFirst.setValue(current.localFirst());
+        duplicateWindow.setValue(current.duplicateWindowSeconds());
         form("topics.change")
                 .open(
                         "button.save",
@@ -122,8 +127,9 @@ final class TopicForm {
 
     private Form form(String titleKey) {
         return new Form(view, view.getTranslation(titleKey))
-                .with(name, queues, readable, writable, drained, localFirst)
-                .requireRange(queues, 1, Topics.QUEUES_MAX);
+                .with(name, queues, duplicateWindow, readable, writable, drained, localFirst)
+                .requireRange(queues, 1, Topics.QUEUES_MAX)
+                .requireRange(duplicateWindow, 0, Topic.DUPLICATE_WINDOW_SECONDS_MAX);
     }
 
     private Topic entered(boolean isOrdered) {
@@ -135,7 +141,8 @@ final class TopicForm {
                 readable.getValue(),
                 writable.getValue(),
                 isOrdered,
-                localFirst.getValue());
+                localFirst.getValue(),
+                duplicateWindow.getValue());
     }
 
     private Topics topics() {

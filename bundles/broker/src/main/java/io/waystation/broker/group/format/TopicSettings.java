@@ -45,6 +45,9 @@ public record TopicSettings(
     /** These bits of the permissions hold the message type. Earlier releases ignore them. */
     public static final int MESSAGE_TYPE = 0xF00;
 
+    /** These bits of the permissions hold the duplicate window in seconds. Feature level 5. */
+    public static final int DUPLICATE_WINDOW = 0x7FFF_0000;
+
     public static final int QUEUES_MAX = 1024;
 
     public boolean isReadable() {
@@ -66,6 +69,11 @@ public record TopicSettings(
     /** Returns the number of queues that producers or consumers see. */
     public int queues() {
         return Math.max(readQueues, writeQueues);
+    }
+
+    /** Returns the time within which a repeated send is not stored again; 0 if it always is. */
+    public int duplicateWindowSeconds() {
+        return Integer.compress(permissions, DUPLICATE_WINDOW);
     }
 
     public boolean isLocalFirst() {

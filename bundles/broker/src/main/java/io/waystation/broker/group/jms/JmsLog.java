@@ -33,7 +33,10 @@ public final class JmsLog {
     private final DiskGuard disk;
     private final CommandDispatcher dispatcher;
     private final SendWriter sends;
-    private final BooleanSupplier isEverySiteAtLevel4;
+    private final Levels levels;
+
+    /** Whether this site and its mirror site, if it has one, are at a feature level. */
+    public record Levels(BooleanSupplier isAt4, BooleanSupplier isAt5) {}
 
     /**
      * Messages to export from JMS to the first queue of a RocketMQ topic. The topic is created if
@@ -47,8 +50,8 @@ public final class JmsLog {
             DiskGuard disk,
             SendWriter sends,
             CommandDispatcher dispatcher,
-            BooleanSupplier isEverySiteAtLevel4) {
-        this.isEverySiteAtLevel4 = isEverySiteAtLevel4;
+            Levels levels) {
+        this.levels = levels;
         this.sends = sends;
         this.store = store;
         this.pipeline = pipeline;
@@ -78,7 +81,12 @@ public final class JmsLog {
 
     /** Returns whether this site and its mirror site, if it has one, are at feature level 4. */
     public boolean isEverySiteAtLevel4() {
-        return isEverySiteAtLevel4.getAsBoolean();
+        return levels.isAt4.getAsBoolean();
+    }
+
+    /** Returns whether this site and its mirror site, if it has one, are at feature level 5. */
+    public boolean isEverySiteAtLevel5() {
+        return levels.isAt5.getAsBoolean();
     }
 
     /** Returns the size of the whole store. */

@@ -21,4 +21,10 @@ public interface PendingCommands {
      * resolved.
      */
     void endTransaction(TransactionEnd end, Completion completion);
+
+    /**
+     * Recalls a scheduled message if there is one with this key whose delivery time is within a
+     * second of the given one. Completes in either case.
+     */
+    void cancel(long deliverAtMs, long firstKey, Completion completion);
 }

@@ -47,6 +47,9 @@ public final class PendingWriter implements PendingCommands, GroupFeature {
     static final int END_LENGTH = 2 * Long.BYTES;
     private static final int CHECK_LENGTH = 4 * Long.BYTES + Integer.BYTES;
 
+    /** RocketMQ keeps delivery times to the second. */
+    private static final long CANCEL_TOLERANCE_MS = 1_000;
+
     private final PendingState state;
     private final Overlay overlay;
     private final BatchPipeline pipeline;
@@ -97,6 +100,25 @@ public final class PendingWriter implements PendingCommands, GroupFeature {
     @Override
     public void recall(long deliverAtMs, long firstKey, Completion completion) {
         dispatcher.post(() -> doRecall(deliverAtMs, firstKey, completion), completion);
+    }
+
+    @Override
+    public void cancel(long deliverAtMs, long firstKey, Completion completion) {
+        // Under asynchronous replication, the message may be acknowledged but not applied yet.
+        Completion applied =
+                new Completion() {
+                    @Override
+                    public void committed() {
+                        dispatcher.post(
+                                () -> doCancel(deliverAtMs, firstKey, completion), completion);
+                    }
+
+                    @Override
+                    public void refused(Refusal refusal) {
+                        completion.refused(refusal);
+                    }
+                };
+        dispatcher.post(() -> pipeline.completeAfterCommit(applied), completion);
     }
 
     @Override
@@ -154,7 +176,7 @@ public final class PendingWriter implements PendingCommands, GroupFeature {
     }
 
     private void doRecall(long deliverAtMs, long firstKey, Completion completion) {
-        DueEntry due = state.timer(deliverAtMs, firstKey);
+        DueEntry due = state.timer(deliverAtMs, deliverAtMs, firstKey);
         if (due == null || overlay.isEnded(due.position())) {
             completion.refused(
                     new Refusal(
@@ -162,6 +184,20 @@ public final class PendingWriter implements PendingCommands, GroupFeature {
                             "no such scheduled message: it was already delivered or recalled"));
             return;
         }
+        writeRecall(due);
+        pipeline.complete(completion);
+    }
+
+    private void doCancel(long deliverAtMs, long firstKey, Completion completion) {
+        long fromMs = Math.max(0, deliverAtMs - CANCEL_TOLERANCE_MS);
+        DueEntry due = state.timer(fromMs, deliverAtMs + CANCEL_TOLERANCE_MS, firstKey);
+        if (due != null && !overlay.isEnded(due.position())) {
+            writeRecall(due);
+        }
+        pipeline.completeAfterCommit(completion);
+    }
+
+    private void writeRecall(DueEntry due) {
         if (due.timeMs() <= pipeline.open(END_LENGTH).storeTimeMs()) {
             // Start a new record. If this recall entry followed a message in the same record,
             // RecordMessages would mistake it for the delivery of a scheduled message.
@@ -173,7 +209,6 @@ public final class PendingWriter implements PendingCommands, GroupFeature {
             recordRemoval(topic, RemovalCause.RECALLED);
         }
         writeEnd(pipeline.open(END_LENGTH), EntryKind.TIMER_END, due);
-        pipeline.complete(completion);
     }
 
     private void recordRemoval(String topic, RemovalCause cause) {

@@ -16,7 +16,7 @@ public abstract class SendCommand implements Completion {
     public static final int ANY_QUEUE = -1;
 
     private final String topic;
-    private final List<MessageDraft> messages;
+    private List<MessageDraft> messages;
     private final int topicQueues;
     private int queueId;
     private long storeTimeMs;
@@ -50,6 +50,11 @@ public abstract class SendCommand implements Completion {
 
     public final List<MessageDraft> messages() {
         return messages;
+    }
+
+    /** Leaves out the other messages. Must be called before the command is submitted. */
+    protected final void storeOnly(List<MessageDraft> part) {
+        messages = part;
     }
 
     /** Returns the store time assigned to the messages, once the command has completed. */

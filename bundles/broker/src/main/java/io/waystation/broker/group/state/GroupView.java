@@ -171,4 +171,9 @@ public final class GroupView {
     public @Nullable StateDigest stateDigest() {
         return StateDigest.of(store);
     }
+
+    /** Returns the end of the log that the indexes reflect. */
+    public long appliedPosition() {
+        return store.appliedPosition();
+    }
 }

@@ -89,23 +89,24 @@ public final class PendingState {
     }
 
     /**
-     * Returns the scheduled message with the given due time and first key hash, or null if there is
-     * none.
+     * Returns the scheduled message with the given first key hash that is due in the given range,
+     * or null if there is none.
      */
-    public @Nullable DueEntry timer(long timeMs, long firstKey) {
+    public @Nullable DueEntry timer(long fromMs, long toMs, long firstKey) {
         AtomicReference<DueEntry> found = new AtomicReference<>();
-        byte[] prefix =
-                ByteBuffer.allocate(1 + Long.BYTES).put(StateKeys.TIMER).putLong(timeMs).array();
+        byte[] from =
+                ByteBuffer.allocate(1 + Long.BYTES).put(StateKeys.TIMER).putLong(fromMs).array();
         store.state()
                 .scan(
-                        prefix,
-                        prefix,
+                        new byte[] {StateKeys.TIMER},
+                        from,
                         (key, value) -> {
-                            boolean isHit = StateKeys.number(value, Integer.BYTES) == firstKey;
-                            if (isHit) {
-                                found.set(StateKeys.due(key));
+                            DueEntry due = StateKeys.due(key);
+                            if (due.timeMs() <= toMs
+                                    && StateKeys.number(value, Integer.BYTES) == firstKey) {
+                                found.set(due);
                             }
-                            return !isHit;
+                            return due.timeMs() <= toMs && found.get() == null;
                         });
         return found.get();
     }

@@ -19,7 +19,8 @@ public record DestinationSettings(
         String slowSubscriber,
         String slowDurableSubscriber,
         long subscriptionExpiryMs,
-        long autoDeleteMs) {
+        long autoDeleteMs,
+        long duplicateWindowMs) {
 
     /** Collects the result of {@link Policies#effective}. */
     public static DestinationSettings of(List<Policies.Effective> all) {
@@ -37,7 +38,8 @@ public record DestinationSettings(
                 (String) value(all, JmsSetting.SLOW_SUBSCRIBER),
                 (String) value(all, JmsSetting.SLOW_DURABLE_SUBSCRIBER),
                 (Long) value(all, JmsSetting.SUBSCRIPTION_EXPIRY_MS),
-                (Long) value(all, JmsSetting.AUTO_DELETE_MS));
+                (Long) value(all, JmsSetting.AUTO_DELETE_MS),
+                (Long) value(all, JmsSetting.DUPLICATE_WINDOW_MS));
     }
 
     /**

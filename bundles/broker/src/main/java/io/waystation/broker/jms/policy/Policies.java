@@ -78,15 +78,22 @@ public final class Policies {
         version++;
     }
 
-    /** Releases before feature level 4 cannot load a policy with one of the later settings. */
+    /** A release cannot load a policy with a setting of a later feature level. */
     private void requireLevel(Policy policy) {
         for (JmsSetting setting : policy.values().keySet()) {
+            if (setting == JmsSetting.DUPLICATE_WINDOW_MS && !gate.isOpenForLevel5()) {
+                throw tooNew(policy, setting, 5);
+            }
             if (setting.compareTo(JmsSetting.SLOW_SUBSCRIBER) >= 0 && !gate.isOpenForLevel4()) {
-                throw JmsError.UNSUPPORTED.exception(
-                        "Policy '%s' was not saved: %s requires feature level 4. Run 'waystation cluster finalize-upgrade' at every site."
-                                .formatted(policy.pattern(), setting.key()));
+                throw tooNew(policy, setting, 4);
             }
         }
+    }
+
+    private static RuntimeException tooNew(Policy policy, JmsSetting setting, int level) {
+        return JmsError.UNSUPPORTED.exception(
+                "Policy '%s' was not saved: %s requires feature level %d. Run 'waystation cluster finalize-upgrade' at every site."
+                        .formatted(policy.pattern(), setting.key(), level));
     }
 
     public void delete(String pattern) {

@@ -1,5 +1,6 @@
 package io.waystation.broker.jms.session;
 
+import io.waystation.broker.group.alarm.IgnoredProperties;
 import io.waystation.broker.jms.queue.Browser;
 import io.waystation.broker.jms.queue.Destination;
 import io.waystation.broker.jms.queue.DestinationStorage;
@@ -39,6 +40,7 @@ public final class ClientRequests {
     private final Consumers consumers;
     private final Uploads uploads;
     private final SlowSubscribers slow;
+    private final DuplicateKeys keys;
     private final FanOut fanOut;
     private final Publisher publisher;
     private final Transactions transactions;
@@ -53,7 +55,11 @@ public final class ClientRequests {
      * @param wakeUp requests another call of {@link Dispatcher#dispatch}
      */
     public ClientRequests(
-            QueueStore store, DestinationStorage storage, String resourceManager, Runnable wakeUp) {
+            QueueStore store,
+            DestinationStorage storage,
+            IgnoredProperties advice,
+            String resourceManager,
+            Runnable wakeUp) {
         this.store = store;
         this.resourceManager = resourceManager;
         browser = new Browser(store);
@@ -62,8 +68,10 @@ public final class ClientRequests {
         consumers = new Consumers(store, deliveries, dispatcher);
         uploads = new Uploads(store);
         slow = new SlowSubscribers(store, this::disconnect);
-        fanOut = new FanOut(store, slow);
-        publisher = new Publisher(store, storage, uploads, fanOut);
+        keys = new DuplicateKeys(store.rows(), store.clock());
+        fanOut = new FanOut(store, slow, keys);
+        publisher =
+                new Publisher(store, storage, uploads, fanOut, keys, new VendorProperties(advice));
         transactions = new Transactions(store, publisher, fanOut, deliveries);
         branches = new XaBranches(store.rows(), transactions, store.clock());
         outcomes = new RequestOutcomes(store.rows());
@@ -89,6 +97,11 @@ public final class ClientRequests {
     /** Distributes a bounded part of the large transactions, and returns whether more remains. */
     public boolean resumeFanOut() {
         return fanOut.resume();
+    }
+
+    /** Deletes some expired deduplication keys, and returns whether more remain. */
+    public boolean sweepKeys() {
+        return keys.sweep();
     }
 
     public XaBranches branches() {

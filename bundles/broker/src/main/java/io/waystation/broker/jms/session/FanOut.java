@@ -31,6 +31,7 @@ final class FanOut {
 
     private final QueueStore store;
     private final SlowSubscribers slow;
+    private final DuplicateKeys keys;
     private final Deque<Deferred> backlog = new ArrayDeque<>();
     private long copies;
 
@@ -49,7 +50,8 @@ final class FanOut {
     }
 
     /** Loads the backlog. */
-    FanOut(QueueStore store, SlowSubscribers slow) {
+    FanOut(QueueStore store, SlowSubscribers slow, DuplicateKeys keys) {
+        this.keys = keys;
         this.store = store;
         this.slow = slow;
         store.rows()
@@ -94,7 +96,10 @@ final class FanOut {
         }
     }
 
-    /** Commits or discards the sends of one transaction or request. Never fails. */
+    /**
+     * Commits or discards the sends of one transaction or request. Discards repeats in either case.
+     * Never fails.
+     */
     void complete(List<RoutedMessage> sends, boolean isCommitted) {
         long total = 0;
         for (RoutedMessage send : sends) {
@@ -102,15 +107,16 @@ final class FanOut {
         }
         long earlier = copies;
         for (RoutedMessage send : sends) {
+            boolean isDelivered = keys.complete(send, isCommitted);
             if (send.passesThrough() != null) {
-                send.passesThrough().endPassingThrough(isCommitted);
+                send.passesThrough().endPassingThrough(isDelivered);
             }
             if ((total > DIRECT_COPIES_MAX && send.weight() > 1) || wouldOvertake(send)) {
-                Deferred deferred = new Deferred(store.rows().nextId(), send, isCommitted);
+                Deferred deferred = new Deferred(store.rows().nextId(), send, isDelivered);
                 store.rows().insert(deferred.key(), send.toRow());
                 register(deferred);
             } else {
-                distribute(send, isCommitted);
+                distribute(send, isDelivered);
             }
         }
         laterCopies = earlier == 0 ? 0 : laterCopies + copies - earlier;

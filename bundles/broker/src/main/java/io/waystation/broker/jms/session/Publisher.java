@@ -32,6 +32,8 @@ final class Publisher {
     private final DestinationStorage storage;
     private final Uploads uploads;
     private final FanOut fanOut;
+    private final DuplicateKeys keys;
+    private final VendorProperties vendor;
 
     /** A validated message and the subscriptions that accept it. */
     private record Plan(
@@ -56,7 +58,15 @@ final class Publisher {
         }
     }
 
-    Publisher(QueueStore store, DestinationStorage storage, Uploads uploads, FanOut fanOut) {
+    Publisher(
+            QueueStore store,
+            DestinationStorage storage,
+            Uploads uploads,
+            FanOut fanOut,
+            DuplicateKeys keys,
+            VendorProperties vendor) {
+        this.keys = keys;
+        this.vendor = vendor;
         this.store = store;
         this.storage = storage;
         this.uploads = uploads;
@@ -89,9 +99,12 @@ final class Publisher {
         checkQuotas(plans, request.get(JmsField.BLOCKED_MS, Long.MAX_VALUE));
         List<RoutedMessage> routed = new ArrayList<>(plans.size());
         for (int i = 0; i < plans.size(); i++) {
-            Long upload = plans.get(i).envelope.find(JmsField.UPLOAD);
+            Plan plan = plans.get(i);
+            Long upload = plan.envelope.find(JmsField.UPLOAD);
             List<Long> chunks = upload == null ? List.of() : uploads.take(sender, upload);
-            routed.add(write(plans.get(i), messages.get(i), chunks));
+            routed.add(write(plan, messages.get(i), chunks));
+            keys.note(routed.getLast(), plan.destination, plan.envelope);
+            vendor.check(sender, plan.destination, plan.envelope);
         }
         return routed;
     }

@@ -30,6 +30,11 @@ public final class FeatureGate {
         return log.isEverySiteAtLevel4();
     }
 
+    /** Returns whether the formats of feature level 5 may be written. */
+    public boolean isOpenForLevel5() {
+        return log.isEverySiteAtLevel5();
+    }
+
     /**
      * Refuses a request with {@link JmsError#UNSUPPORTED} unless the gate is open.
      *

@@ -188,7 +188,22 @@ public enum Table {
      * Key: policy id. Value: pattern, number of settings, and the key and value of each as text.
      * Since feature level 3.
      */
-    POLICY('P');
+    POLICY('P'),
+
+    /**
+     * The deduplication key of an uncommitted send. Key: its serial number. Value: destination id,
+     * the key's hash in two parts, the window. Feature level 5.
+     */
+    UNCOMMITTED_KEY('U'),
+
+    /**
+     * Key: destination id, the hash of a deduplication key in two parts. Value: the times of the
+     * send and of the row's expiry. Feature level 5.
+     */
+    SENT_KEY('K'),
+
+    /** Key: expiry time, and the key of a {@link #SENT_KEY}. Value: empty. Feature level 5. */
+    SENT_KEY_EXPIRY('E');
 
     private static final int PREFIX_LENGTH = 2;
 

@@ -65,7 +65,8 @@ public final class SettingsProcessor {
         int attributes =
                 TopicAttributes.bits(
                         context.view().topic(header.topic()),
-                        TopicAttributes.parse(header.attributes()));
+                        TopicAttributes.parse(header.attributes()),
+                        context.features());
         TopicSettings topic =
                 new TopicSettings(
                         header.topic(),
@@ -97,7 +98,10 @@ public final class SettingsProcessor {
                 config.readQueueNums(),
                 writeQueues(config.writeQueueNums()),
                 checkedPermissions(topic, config.perm())
-                        | TopicAttributes.bits(context.view().topic(topic), config.attributes()),
+                        | TopicAttributes.bits(
+                                context.view().topic(topic),
+                                config.attributes(),
+                                context.features()),
                 0,
                 config.order());
     }

@@ -1,9 +1,12 @@
 package io.waystation.broker.remoting.admin;
 
 import io.waystation.broker.group.format.TopicSettings;
+import io.waystation.spi.cluster.ClusterFeatures;
+import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.wire.ResponseCode;
 import io.waystation.wire.WireException;
 import io.waystation.wire.body.TopicConfig;
+import io.waystation.wire.message.Deduplication;
 
 import org.jspecify.annotations.Nullable;
 
@@ -43,9 +46,11 @@ final class TopicAttributes {
      * Applies attribute changes and returns the topic's new attribute bits. Attributes that the
      * changes do not name keep their values.
      */
-    static int bits(@Nullable TopicSettings before, Map<String, String> changes) {
+    static int bits(
+            @Nullable TopicSettings before, Map<String, String> changes, ClusterFeatures features) {
         int localFirst = before == null ? 0 : before.permissions() & TopicSettings.LOCAL_FIRST;
         int type = before == null ? 0 : before.permissions() & TopicSettings.MESSAGE_TYPE;
+        int window = before == null ? 0 : before.permissions() & TopicSettings.DUPLICATE_WINDOW;
         for (Map.Entry<String, String> change : changes.entrySet()) {
             switch (change.getKey()) {
                 case "+" + TopicConfig.LOCAL_FIRST ->
@@ -54,13 +59,16 @@ final class TopicAttributes {
                 case "-" + TopicConfig.LOCAL_FIRST -> localFirst = 0;
                 case "+" + MESSAGE_TYPE -> type = typeBits(change.getValue());
                 case "-" + MESSAGE_TYPE -> type = 0;
+                case "+" + Deduplication.WINDOW_ATTRIBUTE ->
+                        window = windowBits(change.getValue(), features);
+                case "-" + Deduplication.WINDOW_ATTRIBUTE -> window = 0;
                 default -> {
                     // Ignore RocketMQ's other attributes, which configure its own store, so that
                     // scripts that set them keep working.
                 }
             }
         }
-        return localFirst | type;
+        return localFirst | type | window;
     }
 
     /**
@@ -70,7 +78,30 @@ final class TopicAttributes {
     static TopicConfig addTo(TopicConfig config, TopicSettings topic) {
         int type = (topic.permissions() & TopicSettings.MESSAGE_TYPE) >> TYPE_SHIFT;
         TopicConfig typed = type == 0 ? config : config.with(MESSAGE_TYPE, TYPES.get(type));
+        if (topic.duplicateWindowSeconds() > 0) {
+            typed =
+                    typed.with(
+                            Deduplication.WINDOW_ATTRIBUTE,
+                            Integer.toString(topic.duplicateWindowSeconds()));
+        }
         return topic.isLocalFirst() ? typed.with(TopicConfig.LOCAL_FIRST, "true") : typed;
+    }
+
+    private static int windowBits(String text, ClusterFeatures features) {
+        int seconds = text.matches("\\d{1,5}") ? Integer.parseInt(text) : -1;
+        if (seconds < 0 || seconds > Deduplication.WINDOW_SECONDS_MAX) {
+            throw new WireException(
+                    ResponseCode.INVALID_PARAMETER,
+                    Deduplication.WINDOW_ATTRIBUTE
+                            + " must be a whole number from 0 to "
+                            + Deduplication.WINDOW_SECONDS_MAX);
+        }
+        if (seconds > 0 && !features.isEnabled(FeatureLevel.V5)) {
+            throw new WireException(
+                    ResponseCode.INVALID_PARAMETER,
+                    features.refusal(FeatureLevel.V5, "A duplicate window"));
+        }
+        return Integer.expand(seconds, TopicSettings.DUPLICATE_WINDOW);
     }
 
     private static int typeBits(String name) {

@@ -15,6 +15,7 @@ import io.waystation.broker.remoting.session.Sessions;
 import io.waystation.spi.store.QueueIndex;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.ResponseCode;
+import io.waystation.wire.WaystationRequestCode;
 import io.waystation.wire.WireException;
 import io.waystation.wire.header.ConsumerOffsetQueryHeader;
 import io.waystation.wire.header.ConsumerOffsetUpdateHeader;
@@ -171,7 +172,9 @@ public final class OffsetProcessor {
 
     public void max(RemotingChannel channel, RemotingCommand request) {
         channel.respond(
-                request.response(ResponseCode.SUCCESS).add(OFFSET, queue(request).nextOffset()));
+                request.response(ResponseCode.SUCCESS)
+                        .add(OFFSET, queue(request).nextOffset())
+                        .add(WaystationRequestCode.TIME_FIELD, context.clock().wallMs()));
     }
 
     public void min(RemotingChannel channel, RemotingCommand request) {

@@ -6,6 +6,7 @@ import io.waystation.broker.group.format.Names;
 import io.waystation.broker.group.produce.SendCommand;
 import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.Refusals;
+import io.waystation.broker.remoting.resend.SendDeduplicator;
 import io.waystation.broker.stats.Traffic;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.ResponseCode;
@@ -28,6 +29,11 @@ final class PendingSend extends SendCommand {
     /** The consumer group that returns a failed message with this send; null for any other send. */
     private final @Nullable String failedGroup;
 
+    /** The drafts whose locations the response reports. */
+    private List<MessageDraft> results;
+
+    private Runnable onRelease = () -> {};
+
     /**
      * The request and the connection to respond on.
      *
@@ -49,6 +55,7 @@ final class PendingSend extends SendCommand {
                 header.defaultTopicQueueNums(),
                 messages);
         this.origin = origin;
+        results = messages;
         failedGroup =
                 header.reconsumeTimes() > 0 && Names.isRetry(header.topic())
                         ? Names.groupOfRetryTopic(header.topic())
@@ -67,13 +74,30 @@ final class PendingSend extends SendCommand {
         }
         traffic.stored(topic(), messages().size(), retainedBytes, waitedNs);
         traffic.zones().written(origin.channel, origin.request, topic(), messages().size());
+        respond();
+    }
+
+    /** Stores only the new messages, and reports the originals of the others. */
+    void divide(SendDeduplicator.Division division) {
+        storeOnly(division.fresh());
+        results = division.results();
+        onRelease = division.onEnd();
+    }
+
+    /** Completes a send whose messages were all stored before. */
+    void repeated() {
+        release();
+        respond();
+    }
+
+    private void respond() {
         if (!origin.request.isOneWay()) {
             origin.channel.respond(
                     SendResponseHeader.write(
                                     origin.request.response(ResponseCode.SUCCESS),
                                     messageId(),
-                                    queueId(),
-                                    messages().get(0).queueOffset(),
+                                    results.getFirst().queueId(),
+                                    results.getFirst().queueOffset(),
                                     origin.uniqueKey)
                             .addIfPresent(SendResponseHeader.RECALL_HANDLE, origin.recallHandle));
         }
@@ -113,10 +137,11 @@ final class PendingSend extends SendCommand {
     void release() {
         origin.channel.flow().addRequestBytes(-retainedBytes);
         origin.request.release();
+        onRelease.run();
     }
 
     private String messageId() {
-        List<MessageDraft> messages = messages();
+        List<MessageDraft> messages = results;
         HostAddress storeHost = origin.context.storeHost();
         String first = OffsetMessageId.encode(storeHost, messages.get(0).position());
         if (messages.size() == 1) {

@@ -1,10 +1,13 @@
 package io.waystation.broker.remoting.produce;
 
+import io.waystation.broker.group.alarm.IgnoredProperties;
 import io.waystation.broker.group.command.Refusal;
 import io.waystation.broker.group.format.ConsumerGroupSettings;
 import io.waystation.broker.group.format.KeyHash;
 import io.waystation.broker.group.format.MessageDraft;
 import io.waystation.broker.group.format.Names;
+import io.waystation.broker.group.lifecycle.MasterQueries;
+import io.waystation.broker.group.pending.PendingCommands;
 import io.waystation.broker.group.produce.SendCommand;
 import io.waystation.broker.group.produce.SendQueue;
 import io.waystation.broker.group.site.SiteGate;
@@ -20,6 +23,7 @@ import io.waystation.broker.remoting.resend.SendDeduplicator;
 import io.waystation.broker.remoting.session.ClientSession;
 import io.waystation.broker.remoting.session.ConsumerSession;
 import io.waystation.broker.remoting.session.Sessions;
+import io.waystation.spi.alarm.ReplicaAlarms;
 import io.waystation.wire.CodedMessage;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.ResponseCode;
@@ -27,6 +31,7 @@ import io.waystation.wire.WireException;
 import io.waystation.wire.header.SendRequestHeader;
 import io.waystation.wire.header.SendResponseHeader;
 import io.waystation.wire.message.BatchBody;
+import io.waystation.wire.message.Deduplication;
 import io.waystation.wire.message.MessageFormatException;
 import io.waystation.wire.message.PropertiesWriter;
 import io.waystation.wire.message.PropertyName;
@@ -59,19 +64,32 @@ public final class SendProcessor {
     private final SendQueue sendQueue;
     private final Sessions sessions;
     private final SendDeduplicator deduplicator;
+    private final DuplicateSends duplicates;
+    private final TimerCancels cancels;
+    private final IgnoredProperties advice;
     private final RequestForwarder forwarder;
     private final SendPacer pacer;
 
+    /** The components of the group that sends depend on. */
+    public record Parts(
+            SiteGate site,
+            SendQueue sends,
+            PendingCommands pending,
+            MasterQueries master,
+            ReplicaAlarms alarms) {}
+
     public SendProcessor(
             BrokerContext context,
-            SiteGate site,
-            SendQueue sendQueue,
+            Parts group,
             Sessions sessions,
             SendDeduplicator deduplicator,
             RequestForwarder forwarder) {
         this.context = context;
-        this.site = site;
-        this.sendQueue = sendQueue;
+        site = group.site;
+        sendQueue = group.sends;
+        duplicates = new DuplicateSends(deduplicator, group.master, context.timers());
+        cancels = new TimerCancels(context, group.pending);
+        advice = new IgnoredProperties(group.alarms, context.clock());
         this.sessions = sessions;
         this.deduplicator = deduplicator;
         this.forwarder = forwarder;
@@ -88,9 +106,14 @@ public final class SendProcessor {
             if (forwarder.forward(channel, request)) {
                 return;
             }
+            if (!header.batch()
+                    && cancels.handle(channel, request, header, ClientSession.of(channel).scan())) {
+                return;
+            }
             // Skip deduplication at a disaster-recovery site that has been fenced, because its log
             // holds messages that the site failover has discarded.
-            if (site.fence().readRefusal() == null
+            boolean mayCheck = site.fence().readRefusal() == null;
+            if (mayCheck
                     && deduplicator.respondIfDuplicate(
                             channel, request, header, pending::respondRefused)) {
                 return;
@@ -99,24 +122,44 @@ public final class SendProcessor {
                     request.isOneWay()
                             ? null
                             : context.rateLimits().ofSend(channel, request, header.topic());
+            boolean hasWindow = mayCheck && hasWindow(header);
             pending.retain();
             if (limiter == null) {
-                sendQueue.send(pending);
+                store(pending, hasWindow);
             } else {
                 pacer.pace(
                         limiter,
                         channel,
                         request,
                         pending,
-                        () -> submit(channel, request, pending));
+                        () -> submit(channel, request, pending, hasWindow));
             }
         } catch (WireException e) {
             channel.respond(SendResponseHeader.writeRefused(e.response(request)));
         }
     }
 
+    private boolean hasWindow(SendRequestHeader header) {
+        return deduplicator.hasWindow(header.topic())
+                && !header.producerGroup().equals(Deduplication.EXEMPT_GROUP)
+                && !Names.isRetry(header.topic())
+                && !Names.isDeadLetter(header.topic());
+    }
+
+    private void store(PendingSend pending, boolean hasWindow) {
+        if (hasWindow) {
+            duplicates.filter(pending, sendQueue::send);
+        } else {
+            sendQueue.send(pending);
+        }
+    }
+
     /** Submits a send that may have waited for its rate limit, while the group's state changed. */
-    private void submit(RemotingChannel channel, RemotingCommand request, PendingSend pending) {
+    private void submit(
+            RemotingChannel channel,
+            RemotingCommand request,
+            PendingSend pending,
+            boolean hasWindow) {
         if (context.options().topology().isDraining()) {
             // The deletion of the group waits only for the sends that were submitted before it
             // began.
@@ -127,7 +170,7 @@ public final class SendProcessor {
         } else if (forwarder.forward(channel, request)) {
             pending.release();
         } else {
-            sendQueue.send(pending);
+            store(pending, hasWindow);
         }
     }
 
@@ -154,7 +197,7 @@ public final class SendProcessor {
                     origin(channel, request, topic, DeliveryTime.NOW, null),
                     topic,
                     header,
-                    batch(request, header, session));
+                    batch(channel, request, header, session));
         }
         return acceptSingle(channel, request, header, session);
     }
@@ -165,6 +208,7 @@ public final class SendProcessor {
             SendRequestHeader header,
             ClientSession session) {
         PropertyScan scan = session.scan().scan(header.properties());
+        advise(channel, header, scan);
         String replyTo = scan.replyTo();
         if (replyTo != null) {
             sessions.requester(replyTo, channel);
@@ -227,8 +271,32 @@ public final class SendProcessor {
         return new PendingSend.Origin(channel, request, context, uniqueKey, recallHandle);
     }
 
+    private void advise(RemotingChannel channel, SendRequestHeader header, PropertyScan scan) {
+        String ignored = scan.ignoredProperty();
+        String key = scan.deduplicationProperty();
+        if (key != null && !deduplicator.hasWindow(header.topic())) {
+            ignored = key;
+        }
+        // Retries and an operator's resends only repeat what a producer has sent.
+        if (ignored != null
+                && header.reconsumeTimes() == 0
+                && !header.producerGroup().equals(Deduplication.EXEMPT_GROUP)) {
+            advice.report(
+                    ignored,
+                    () ->
+                            "the producer group %s at %s sends to the topic %s"
+                                    .formatted(
+                                            Names.printable(header.producerGroup()),
+                                            channel.remoteAddress().getHostString(),
+                                            header.topic()));
+        }
+    }
+
     private List<MessageDraft> batch(
-            RemotingCommand request, SendRequestHeader header, ClientSession session) {
+            RemotingChannel channel,
+            RemotingCommand request,
+            SendRequestHeader header,
+            ClientSession session) {
         if (Names.isRetry(header.topic())) {
             throw illegal("a batch cannot be sent to a retry topic");
         }
@@ -242,6 +310,7 @@ public final class SendProcessor {
                 ByteBuffer properties = batch.properties();
                 PropertyScan scan = session.scan().scan(properties);
                 refuseInBatch(header, scan);
+                advise(channel, header, scan);
                 drafts.add(
                         draft(batch.body(), properties, header.topic(), scan)
                                 .flagged(batch.flag(), header.sysFlag())

@@ -2,12 +2,13 @@ package io.waystation.broker.remoting.resend;
 
 import io.waystation.broker.group.command.Refusal;
 import io.waystation.broker.group.format.KeyHash;
+import io.waystation.broker.group.format.MessageDraft;
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.lifecycle.MasterQueries;
 import io.waystation.broker.group.state.GroupView;
+import io.waystation.broker.remoting.resend.StoredCopies.Location;
 import io.waystation.spi.env.NodeClock;
 import io.waystation.spi.log.BatchRecord;
-import io.waystation.spi.store.MessageSink;
 import io.waystation.spi.store.QueueIndex;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.ResponseCode;
@@ -27,10 +28,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Deduplicates sends that producers retry after an election, because the previous master may have
- * stored them without responding. A duplicate gets the original's result. The whole message is
- * compared, because RocketMQ's client keeps the unique key when an application reuses a message
- * object. Delayed and half messages are never treated as duplicates. Thread-safe.
+ * Recognizes repeated sends, which get the original's result. For a minute after an election, it
+ * checks every topic, because the previous master may have stored a send without responding. It
+ * always checks a topic that has a duplicate window.
+ *
+ * <p>The whole message is compared, because RocketMQ's client keeps the unique key when an
+ * application reuses a message object. Delayed and half messages are never treated as duplicates.
+ * Thread-safe.
  */
 public final class SendDeduplicator {
     /**
@@ -42,21 +46,27 @@ public final class SendDeduplicator {
     /** The time after an election during which sends are checked for duplicates. */
     private static final long WINDOW_NS = TimeUnit.SECONDS.toNanos(60);
 
-    /**
-     * The maximum number of stored messages that a send is compared with. It bounds the work if a
-     * producer sends every message with the same key.
-     */
-    private static final int CANDIDATES_MAX = 16;
-
     private final MasterQueries masterQueries;
     private final GroupView view;
     private final HostAddress storeHost;
     private final NodeClock clock;
+    private final StoredCopies copies;
     private volatile @Nullable Election election;
+
+    /** Created on first use, because of its size. */
+    private volatile @Nullable DuplicateWindow window;
 
     private record Election(long untilNs, long lastTimeMs) {}
 
-    private record Location(int queueId, long offset) {}
+    /**
+     * The messages of a send to a topic with a duplicate window.
+     *
+     * @param fresh those that have to be stored
+     * @param results for each message of the send, a draft that has its location once the fresh
+     *     ones are stored
+     * @param onEnd must be run once, when the send has been stored or refused
+     */
+    public record Division(List<MessageDraft> fresh, List<MessageDraft> results, Runnable onEnd) {}
 
     public SendDeduplicator(
             GroupView view, MasterQueries masterQueries, HostAddress storeHost, NodeClock clock) {
@@ -64,6 +74,7 @@ public final class SendDeduplicator {
         this.view = view;
         this.storeHost = storeHost;
         this.clock = clock;
+        copies = new StoredCopies(view);
     }
 
     /**
@@ -72,6 +83,41 @@ public final class SendDeduplicator {
      */
     public void elected() {
         election = new Election(clock.monotonicNs() + WINDOW_NS, view.lastTimeMs());
+        forgetSends();
+    }
+
+    /** Must be called when the log may have gained messages that this object has not checked. */
+    public synchronized void forgetSends() {
+        window = null;
+    }
+
+    /** Returns whether a topic has a duplicate window. */
+    public boolean hasWindow(String topic) {
+        TopicSettings settings = view.topic(topic);
+        return settings != null && settings.duplicateWindowSeconds() > 0;
+    }
+
+    /**
+     * Separates the new messages of a send from the repeats. May read the disk.
+     *
+     * @return null if an earlier copy of a message is still being stored; call again later
+     */
+    public @Nullable Division divide(String topic, List<MessageDraft> messages) {
+        TopicSettings settings = view.topic(topic);
+        if (settings == null) {
+            return new Division(messages, messages, () -> {});
+        }
+        DuplicateWindow current = window;
+        return (current == null ? openWindow() : current).divide(settings, messages);
+    }
+
+    private synchronized DuplicateWindow openWindow() {
+        DuplicateWindow current = window;
+        if (current == null) {
+            current = new DuplicateWindow(view, copies, clock);
+            window = current;
+        }
+        return current;
     }
 
     /**
@@ -116,34 +162,27 @@ public final class SendDeduplicator {
         if (topic == null || key == null) {
             return null;
         }
-        for (Location first : candidates(header.topic(), key, last)) {
+        for (Location first : candidates(topic, key, last)) {
             List<String> ids = identicalIds(topic, first, messages);
             if (ids.size() == messages.size()) {
                 return SendResponseHeader.write(
                         request.response(ResponseCode.SUCCESS),
                         String.join(",", ids),
-                        first.queueId,
-                        first.offset,
+                        first.queueId(),
+                        first.offset(),
                         header.batch() ? null : key);
             }
         }
         return null;
     }
 
-    private List<Location> candidates(String topic, String key, Election last) {
-        List<Location> found = new ArrayList<>();
-        MessageSink collect =
-                (offset, bytes) -> found.add(new Location(stored(bytes).queueId(), offset));
-        view.finder()
-                .byKey(
-                        KeyHash.of(topic, key),
-                        last.lastTimeMs - AGE_MS_MAX,
-                        last.lastTimeMs,
-                        position -> {
-                            view.finder().at(position, collect);
-                            return found.size() < CANDIDATES_MAX;
-                        });
-        return found;
+    private List<Location> candidates(TopicSettings topic, String key, Election last) {
+        return copies.find(
+                topic,
+                KeyHash.of(topic.name(), key),
+                last.lastTimeMs - AGE_MS_MAX,
+                last.lastTimeMs,
+                _ -> true);
     }
 
     /**
@@ -156,14 +195,14 @@ public final class SendDeduplicator {
         List<String> ids = new ArrayList<>();
         QueueIndex.Limits limits =
                 new QueueIndex.Limits(messages.size(), BatchRecord.LENGTH_MAX, messages.size());
-        view.queue(topic, first.queueId)
+        view.queue(topic, first.queueId())
                 .read(
-                        first.offset,
+                        first.offset(),
                         limits,
                         tags -> true,
                         (offset, bytes) -> {
                             StoredMessage stored = stored(bytes);
-                            if (offset == first.offset + ids.size()
+                            if (offset == first.offset() + ids.size()
                                     && messages.get(ids.size()).isIdenticalTo(stored)) {
                                 ids.add(OffsetMessageId.encode(storeHost, stored.physicalOffset()));
                             }

@@ -1,5 +1,6 @@
 package io.waystation.broker.remoting.resend;
 
+import io.waystation.broker.group.format.MessageDraft;
 import io.waystation.broker.remoting.PropertyScan;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.header.SendRequestHeader;
@@ -53,6 +54,15 @@ record SentMessage(
                             0));
         }
         return messages;
+    }
+
+    static SentMessage of(MessageDraft draft) {
+        return new SentMessage(
+                draft.body(),
+                MessageProperties.toMap(draft.properties()),
+                draft.flag(),
+                draft.systemFlag(),
+                draft.reconsumeTimes());
     }
 
     @Nullable String uniqueKey() {

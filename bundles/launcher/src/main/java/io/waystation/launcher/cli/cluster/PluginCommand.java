@@ -65,9 +65,9 @@ public final class PluginCommand extends CommandGroup {
         @Parameters(
                 paramLabel = "JAR",
                 description =
-                        "The plugin's file, or the name of an optional plugin: migration-rocketmq"
-                                + " or migration-jms. All nodes start an optional plugin at once,"
-                                + " without a rollback.")
+                        "The plugin's file, or the name of an optional plugin: protocol-http,"
+                            + " migration-rocketmq or migration-jms. All nodes start an optional"
+                            + " plugin at once, without a rollback.")
         private Path jar = Path.of("");
 
         @Option(

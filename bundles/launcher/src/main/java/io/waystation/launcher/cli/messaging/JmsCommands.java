@@ -30,6 +30,7 @@ import java.util.TreeSet;
             JmsDestinationCommands.Settings.class,
             JmsDestinationCommands.Consumers.class,
             JmsDestinationCommands.Send.class,
+            JmsReceiveCommand.class,
             JmsCommands.Put.class,
             JmsCommands.PreviewLink.class,
             JmsCommands.Delete.class,

@@ -137,7 +137,10 @@ final class JmsDestinationCommands {
         }
     }
 
-    @Command(name = "send", description = "Sends a text message to an existing destination.")
+    @Command(
+            name = "send",
+            description =
+                    "Sends a text message to a queue, which may be new, or to an existing topic.")
     @Request(route = "POST /jms/{kinds}/{name}/messages", columns = "id")
     static final class Send extends DestinationCommand {
 

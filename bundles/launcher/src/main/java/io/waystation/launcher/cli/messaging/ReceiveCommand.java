@@ -2,19 +2,21 @@ package io.waystation.launcher.cli.messaging;
 
 import io.waystation.client.Consumer;
 import io.waystation.client.ConsumerOptions;
+import io.waystation.client.Failure;
 import io.waystation.client.PullResult;
 import io.waystation.client.Puller;
 import io.waystation.client.ReceivedMessage;
 import io.waystation.client.StartFrom;
 import io.waystation.client.Waystation;
+import io.waystation.client.WaystationException;
 import io.waystation.launcher.cli.ClusterCommand;
 import io.waystation.launcher.cli.MessageText;
-import io.waystation.launcher.text.Terminal;
 import io.waystation.wire.body.MessageQueue;
 
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -73,21 +75,7 @@ public final class ReceiveCommand extends ClusterCommand {
                     "Start position, unless the group has committed offsets (${DEFAULT-VALUE}).")
     private Start from = Start.earliest;
 
-    @Option(
-            names = "--count",
-            paramLabel = "NUMBER",
-            defaultValue = "10",
-            description = "Maximum number of messages (${DEFAULT-VALUE}).")
-    private int count;
-
-    @Option(
-            names = "--wait",
-            paramLabel = "SECONDS",
-            defaultValue = "0",
-            description =
-                    "How long to wait for new messages (${DEFAULT-VALUE}). Reading those that are"
-                            + " already stored can take longer.")
-    private int waitSeconds;
+    @Mixin private ReceiveLimits limits = new ReceiveLimits();
 
     /**
      * The position in each queue at which reading starts. The constants are lower case to match the
@@ -98,7 +86,9 @@ public final class ReceiveCommand extends ClusterCommand {
         latest
     }
 
-    private int printed;
+    private int count;
+    private volatile int printed;
+    private volatile @Nullable RuntimeException failure;
 
     @Override
     protected boolean isApplication() {
@@ -107,32 +97,44 @@ public final class ReceiveCommand extends ClusterCommand {
 
     @Override
     public void run(Waystation client) throws InterruptedException {
-        if (count < 1) {
-            throw new IllegalArgumentException("--count must be positive: " + count);
-        }
+        count = limits.count();
         if (group == null) {
             browse(client.puller(BROWSE_GROUP));
         } else {
             consume(client, group);
         }
-        if (printed == count && !isGiven("--count")) {
-            err().printf("NOTE Stopped after %d messages; use --count to receive more%n", count);
-            err().flush();
-        }
+        limits.noteEnd(printed, err());
     }
 
-    private void browse(Puller puller) {
-        long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(waitSeconds);
+    private void browse(Puller puller) throws InterruptedException {
+        long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(limits.waitSeconds());
         Map<MessageQueue, Long> next = new LinkedHashMap<>();
-        for (MessageQueue queue : puller.queues(topic)) {
-            boolean first = from == Start.earliest;
-            next.put(queue, first ? puller.minOffset(queue) : puller.maxOffset(queue));
-        }
+        Start start = from;
         long leftMs = 0;
         do {
             int before = printed;
-            long waitMs = leftMs / Math.max(1, next.size());
-            next.replaceAll((queue, offset) -> browse(puller, queue, offset, waitMs));
+            try {
+                for (MessageQueue queue : puller.queues(topic)) {
+                    if (!next.containsKey(queue)) {
+                        next.put(
+                                queue,
+                                start == Start.earliest
+                                        ? puller.minOffset(queue)
+                                        : puller.maxOffset(queue));
+                    }
+                }
+                // A queue that appears later has only new messages.
+                start = Start.earliest;
+                long waitMs = leftMs / Math.max(1, next.size());
+                next.replaceAll((queue, offset) -> browse(puller, queue, offset, waitMs));
+            } catch (WaystationException e) {
+                // A follower waits for its topic to be created, and through a failover.
+                if (!limits.follows() || e.failure() == Failure.REFUSED) {
+                    throw e;
+                }
+                start = e.failure() == Failure.NOT_FOUND ? Start.earliest : start;
+                Thread.sleep(ROUND_MS);
+            }
             leftMs = Math.max(0, TimeUnit.NANOSECONDS.toMillis(deadlineNs - System.nanoTime()));
             // Keep the long polls short so that an empty queue does not delay messages in other
             // queues.
@@ -158,43 +160,43 @@ public final class ReceiveCommand extends ClusterCommand {
     private void consume(Waystation client, String name) throws InterruptedException {
         GroupBacklog backlog = new GroupBacklog(client.puller(name), topic, from == Start.earliest);
         ConsumerOptions options = ConsumerOptions.group(name);
-        CountDownLatch remaining = new CountDownLatch(count);
+        CountDownLatch done = new CountDownLatch(1);
         options.subscribe(topic, tags)
                 .startFrom(from == Start.earliest ? StartFrom.earliest() : StartFrom.latest())
                 .closeTimeoutMs(CLOSE_TIMEOUT_MS)
                 .commitMs(POLL_MS)
                 .threads(1);
-        Consumer consumer =
-                client.consumer(
-                        options,
-                        message -> {
-                            if (remaining.getCount() == 0) {
-                                // Enough messages have been printed. Block until the consumer
-                                // closes, so that this message is not acknowledged and the group
-                                // receives it again.
-                                new CountDownLatch(1).await();
-                            }
-                            print(message);
-                            remaining.countDown();
-                        });
-        try (consumer) {
-            boolean isDone = remaining.await(Math.max(1, waitSeconds), TimeUnit.SECONDS);
+        try (Consumer _ = client.consumer(options, message -> consume(message, done))) {
+            boolean isDone = done.await(Math.max(1, limits.waitSeconds()), TimeUnit.SECONDS);
             while (!isDone && backlog.isBeingConsumed()) {
-                isDone = remaining.await(POLL_MS, TimeUnit.MILLISECONDS);
+                isDone = done.await(POLL_MS, TimeUnit.MILLISECONDS);
             }
+        }
+        RuntimeException failed = failure;
+        if (failed != null) {
+            throw failed;
         }
     }
 
-    private synchronized void print(ReceivedMessage message) {
-        printed++;
-        if (json()) {
-            out().println(MessageText.json(message));
-        } else if (isPiped()) {
-            System.out.writeBytes(message.body());
-            System.out.println();
-        } else {
-            out().println(Terminal.oneLine(message.text()));
+    private void consume(ReceivedMessage message, CountDownLatch done) throws InterruptedException {
+        if (done.getCount() > 0) {
+            try {
+                print(message);
+                if (printed == count) {
+                    done.countDown();
+                }
+                return;
+            } catch (RuntimeException e) {
+                failure = e;
+                done.countDown();
+            }
         }
-        out().flush();
+        // Block until the consumer closes, so that the message is neither acknowledged nor retried.
+        new CountDownLatch(1).await();
+    }
+
+    private synchronized void print(ReceivedMessage message) {
+        new MessageOutput(this).print(() -> MessageText.json(message), message::body);
+        printed++;
     }
 }

@@ -5,6 +5,8 @@ import io.waystation.client.Producer;
 import io.waystation.client.ProducerOptions;
 import io.waystation.client.Waystation;
 import io.waystation.launcher.cli.ClusterCommand;
+import io.waystation.launcher.home.StartException;
+import io.waystation.launcher.host.FileErrors;
 import io.waystation.spi.log.MessageLimits;
 
 import org.jspecify.annotations.Nullable;
@@ -15,8 +17,11 @@ import picocli.CommandLine.Parameters;
 
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
@@ -24,7 +29,7 @@ import java.util.Map;
 @Command(
         name = "send",
         description = {
-            "Sends BODY, or one message for each line of standard input.",
+            "Sends BODY or a file, or else one message for each line of standard input.",
             "Prints the queue and offset of each. Exits with 0 if all were stored."
         })
 public final class SendCommand extends ClusterCommand {
@@ -34,6 +39,12 @@ public final class SendCommand extends ClusterCommand {
 
     @Parameters(index = "1", arity = "0..1", paramLabel = "BODY", description = "Text to send.")
     private @Nullable String body;
+
+    @Option(
+            names = "--file",
+            paramLabel = "FILE",
+            description = "Sends the bytes of this file as one message; - is standard input.")
+    private @Nullable Path file;
 
     @Option(names = "--tag", paramLabel = "TAG", description = "Tag by which consumers filter.")
     private @Nullable String tag;
@@ -86,7 +97,10 @@ public final class SendCommand extends ClusterCommand {
         SendOutcomes outcomes = new SendOutcomes();
         try (Producer producer = client.producer(options)) {
             String text = body;
-            if (text != null) {
+            if (file != null) {
+                byte[] content = read(file);
+                outcomes.add(() -> producer.sendAsync(message(content)));
+            } else if (text != null) {
                 outcomes.add(() -> producer.sendAsync(message(argumentBytes(text))));
             } else {
                 sendLines(producer, outcomes);
@@ -94,6 +108,23 @@ public final class SendCommand extends ClusterCommand {
             outcomes.awaitAll();
         }
         outcomes.report(this);
+    }
+
+    private byte[] read(Path source) {
+        if (body != null) {
+            throw new IllegalArgumentException("Give either BODY or --file");
+        }
+        try (InputStream in =
+                source.toString().equals("-") ? System.in : Files.newInputStream(source)) {
+            byte[] content = in.readNBytes(MessageLimits.BODY_BYTES_MAX + 1);
+            if (content.length > MessageLimits.BODY_BYTES_MAX) {
+                throw new IllegalArgumentException(
+                        "--file has more than " + MessageLimits.BODY_BYTES_MAX + " bytes");
+            }
+            return content;
+        } catch (IOException e) {
+            throw new StartException("Cannot read --file: " + FileErrors.describe(e), e);
+        }
     }
 
     private void sendLines(Producer producer, SendOutcomes outcomes) throws IOException {

@@ -11,6 +11,8 @@ import io.waystation.client.WaystationException;
 import io.waystation.launcher.cli.ClusterCommand;
 import io.waystation.launcher.cli.CommandGroup;
 import io.waystation.launcher.cli.ConsoleCommand;
+import io.waystation.launcher.cli.Request;
+import io.waystation.launcher.cli.RequestCommand;
 import io.waystation.launcher.cli.Table;
 import io.waystation.launcher.cli.messaging.undelete.UndeleteCommand;
 import io.waystation.launcher.home.StartException;
@@ -40,6 +42,7 @@ import java.util.Set;
             TopicCommand.Show.class,
             TopicCommand.Create.class,
             TopicCommand.LocalFirst.class,
+            TopicCommand.DuplicateWindow.class,
             TopicCommand.Spread.class,
             TopicCommand.Delete.class
         })
@@ -213,6 +216,23 @@ public final class TopicCommand extends CommandGroup {
             String path = "/topics/" + ApiClient.encoded(topic) + "/local-first";
             printOne(client.post(path, Map.of("on", !off)), "name", "localFirst");
         }
+    }
+
+    @Command(
+            name = "duplicate-window",
+            description = "Sets the time within which a repeated send to a topic is stored once.")
+    @Request(
+            route = "POST /topics/{name}",
+            columns = {"name", "duplicateWindowSeconds"})
+    static final class DuplicateWindow extends RequestCommand {
+        @Parameters(index = "0", paramLabel = "TOPIC", description = "Name of the topic.")
+        String name = "";
+
+        @Parameters(
+                index = "1",
+                paramLabel = "SECONDS",
+                description = "Up to 28800; 0 turns it off.")
+        int duplicateWindowSeconds;
     }
 
     @Command(

@@ -47,7 +47,8 @@ import java.util.function.Consumer;
             LocalClusterCommand.Pause.class,
             LocalClusterCommand.Resume.class,
             LocalClusterCommand.Restart.class,
-            LocalClusterCommand.Stop.class
+            LocalClusterCommand.Stop.class,
+            ServeCommand.class
         })
 public final class LocalClusterCommand extends CommandGroup {
 

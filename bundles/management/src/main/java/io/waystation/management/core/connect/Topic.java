@@ -3,6 +3,7 @@ package io.waystation.management.core.connect;
 import io.waystation.management.Resource;
 import io.waystation.wire.body.QueueData;
 import io.waystation.wire.body.TopicConfig;
+import io.waystation.wire.message.Deduplication;
 import io.waystation.wire.message.Names;
 
 /**
@@ -11,6 +12,7 @@ import io.waystation.wire.message.Names;
  * @param readQueues the number of queues that consumers share, 1 to 1024
  * @param writeQueues the number of queues that producers write to, 0 to 1024
  * @param localFirst whether clients write and read in their own zone whenever possible
+ * @param duplicateWindowSeconds the time within which a repeated send is stored once; 0 is off
  */
 public record Topic(
         String name,
@@ -19,10 +21,24 @@ public record Topic(
         boolean readable,
         boolean writable,
         boolean ordered,
-        boolean localFirst)
+        boolean localFirst,
+        int duplicateWindowSeconds)
         implements Comparable<Topic> {
 
     public static final int NAME_CHARS_MAX = Names.TOPIC_CHARS_MAX;
+    public static final int DUPLICATE_WINDOW_SECONDS_MAX = Deduplication.WINDOW_SECONDS_MAX;
+
+    /** Creates settings without a duplicate window. */
+    public Topic(
+            String name,
+            int readQueues,
+            int writeQueues,
+            boolean readable,
+            boolean writable,
+            boolean ordered,
+            boolean localFirst) {
+        this(name, readQueues, writeQueues, readable, writable, ordered, localFirst, 0);
+    }
 
     static Topic of(TopicConfig config) {
         return new Topic(
@@ -32,7 +48,9 @@ public record Topic(
                 (config.perm() & QueueData.PERM_READ) != 0,
                 (config.perm() & QueueData.PERM_WRITE) != 0,
                 config.order(),
-                Boolean.parseBoolean(config.attributes().get(TopicConfig.LOCAL_FIRST)));
+                Boolean.parseBoolean(config.attributes().get(TopicConfig.LOCAL_FIRST)),
+                Integer.parseInt(
+                        config.attributes().getOrDefault(Deduplication.WINDOW_ATTRIBUTE, "0")));
     }
 
     /** Returns whether producers write to some, but not all, of the read queues. */
@@ -41,7 +59,15 @@ public record Topic(
     }
 
     public Topic withReadQueues(int queues) {
-        return new Topic(name, queues, writeQueues, readable, writable, ordered, localFirst);
+        return new Topic(
+                name,
+                queues,
+                writeQueues,
+                readable,
+                writable,
+                ordered,
+                localFirst,
+                duplicateWindowSeconds);
     }
 
     @Override
@@ -62,7 +88,10 @@ public record Topic(
                 + " ordered="
                 + ordered
                 + " localFirst="
-                + localFirst;
+                + localFirst
+                + (duplicateWindowSeconds == 0
+                        ? ""
+                        : " duplicateWindowSeconds=" + duplicateWindowSeconds);
     }
 
     /** Returns false for system, retry, dead-letter, trace and reply topics. */

@@ -48,6 +48,7 @@ final class TopicSection implements Section {
         settings.put("writable", topic.writable());
         settings.put("ordered", topic.ordered());
         settings.put("localFirst", topic.localFirst());
+        settings.put("duplicateWindowSeconds", topic.duplicateWindowSeconds());
         return settings;
     }
 
@@ -98,7 +99,12 @@ final class TopicSection implements Section {
                 entry.flag("readable", base.readable()),
                 entry.flag("writable", base.writable()),
                 entry.flag("ordered", base.ordered()),
-                entry.flag("localFirst", base.localFirst()));
+                entry.flag("localFirst", base.localFirst()),
+                entry.number(
+                        "duplicateWindowSeconds",
+                        0,
+                        Topic.DUPLICATE_WINDOW_SECONDS_MAX,
+                        base.duplicateWindowSeconds()));
     }
 
     private void create(Topic topic) {

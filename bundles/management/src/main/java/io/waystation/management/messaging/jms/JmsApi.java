@@ -105,7 +105,7 @@ public record JmsApi(JmsManagement jms) {
     @Endpoint(
             route = "POST /jms/{kinds}/{name}/messages",
             action = "SEND_JMS_MESSAGE",
-            summary = "Sends a text message to an existing destination")
+            summary = "Sends a text message to a queue, which may be new, or to an existing topic")
     Sent send(Kinds kinds, String name, @Body JmsDraft message) {
         return new Sent(jms.send(kinds.kind, name, message));
     }

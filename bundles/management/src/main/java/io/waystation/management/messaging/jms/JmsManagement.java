@@ -132,7 +132,7 @@ public final class JmsManagement {
                                                 JmsCommand.LIST_CONSUMERS, request(kind, name))));
     }
 
-    /** Sends a text message to an existing destination, and returns its id. */
+    /** Sends a text message, and returns its id. A queue is created on first use if that is on. */
     public String send(DestinationKind kind, String name, JmsDraft draft) {
         String id = "ID:" + UUID.randomUUID();
         context.on(Resource.destination(name))

@@ -963,6 +963,19 @@
   page: topics
   manual: tasks/jms-broker.md#rocketmq-interoperation
 
+- name: PROPERTY_IGNORED
+  severity: info
+  scope: replica
+  revision: 1
+  condition: within the last hour, a client sent a property that another broker acts on, but that has no effect here
+  en:
+    title: Message property has no effect
+    remedy: Check whether the application relies on the property.
+  zh:
+    title: 消息属性不起作用
+    remedy: 请检查应用是否依赖该属性。
+  manual: reference/message-properties.md
+
 - name: JMS_EXPIRY_QUEUE_FULL
   severity: warning
   scope: replica

@@ -4,6 +4,9 @@ import io.waystation.controller.DocumentType;
 import io.waystation.controller.KeyValues;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
+import io.waystation.spi.cluster.FeatureLevel;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.Map;
 import java.util.Optional;
@@ -12,16 +15,20 @@ import java.util.stream.Stream;
 /** The shipped plugins that run only after an administrator has installed them (decision 0101). */
 public enum OptionalPlugin {
     MIGRATION_ROCKETMQ("migration-rocketmq", "/migration", DocumentType.MIGRATION),
-    MIGRATION_JMS("migration-jms", "/bridge", DocumentType.BRIDGES);
+    MIGRATION_JMS("migration-jms", "/bridge", DocumentType.BRIDGES),
+    PROTOCOL_HTTP("protocol-http", null, null);
 
     private static final String INSTALLED = "installed";
     private static final String REMOVED = "removed";
 
     private final String symbolicName;
-    private final String pathPrefix;
-    private final DocumentType state;
 
-    OptionalPlugin(String symbolicName, String pathPrefix, DocumentType state) {
+    /** Null for a plugin without routes in the HTTP API. */
+    private final @Nullable String pathPrefix;
+
+    private final @Nullable DocumentType state;
+
+    OptionalPlugin(String symbolicName, @Nullable String pathPrefix, @Nullable DocumentType state) {
         this.symbolicName = symbolicName;
         this.pathPrefix = pathPrefix;
         this.state = state;
@@ -33,7 +40,14 @@ public enum OptionalPlugin {
 
     /** Returns the plugin to which a path of the HTTP API belongs. */
     public static Optional<OptionalPlugin> serving(String path) {
-        return Stream.of(values()).filter(each -> path.startsWith(each.pathPrefix)).findFirst();
+        return Stream.of(values())
+                .filter(each -> each.pathPrefix != null && path.startsWith(each.pathPrefix))
+                .findFirst();
+    }
+
+    /** Returns the feature level from which every node has the plugin's jar. */
+    FeatureLevel level() {
+        return this == PROTOCOL_HTTP ? FeatureLevel.V5 : FeatureLevel.V4;
     }
 
     public String symbolicName() {
@@ -55,7 +69,7 @@ public enum OptionalPlugin {
     }
 
     boolean hasStateIn(KeyValues documents) {
-        return documents.values().containsKey(state.key());
+        return state != null && documents.values().containsKey(state.key());
     }
 
     Map<String, String> installation() {
@@ -63,7 +77,7 @@ public enum OptionalPlugin {
     }
 
     Map<String, String> removal() {
-        return Map.of(key(), REMOVED, state.key(), "");
+        return state == null ? Map.of(key(), REMOVED) : Map.of(key(), REMOVED, state.key(), "");
     }
 
     private String key() {

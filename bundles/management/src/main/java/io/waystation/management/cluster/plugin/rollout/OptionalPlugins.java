@@ -10,7 +10,6 @@ import io.waystation.management.cluster.plugin.Plugins;
 import io.waystation.management.core.feature.PluginFeatures;
 import io.waystation.management.core.state.KeyValueCache;
 import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.cluster.FeatureLevel;
 
 import java.util.List;
 import java.util.Optional;
@@ -84,8 +83,8 @@ public final class OptionalPlugins {
                 OptionalPlugin.named(name)
                         .orElseThrow(() -> ManagementException.notFound("plugin", name));
         ClusterFeatures features = peers.transport().features();
-        if (!features.isEnabled(FeatureLevel.V4)) {
-            throw new ManagementException(Reason.INVALID, features.obstacle(FeatureLevel.V4, name));
+        if (!features.isEnabled(plugin.level())) {
+            throw new ManagementException(Reason.INVALID, features.obstacle(plugin.level(), name));
         }
         return plugin;
     }

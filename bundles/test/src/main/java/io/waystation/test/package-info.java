@@ -1,0 +1,5 @@
+/** Real Waystation nodes for an application's tests; start with {@link WaystationTest}. */
+@NullMarked
+package io.waystation.test;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,190 @@
+package io.waystation.simulation.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.waystation.client.ClientOptions;
+import io.waystation.client.ConsumerOptions;
+import io.waystation.client.Message;
+import io.waystation.client.PollingConsumer;
+import io.waystation.client.Producer;
+import io.waystation.client.ProducerOptions;
+import io.waystation.client.SendReceipt;
+import io.waystation.client.Waystation;
+import io.waystation.simulation.embedded.EmbeddedCluster;
+import io.waystation.simulation.embedded.EmbeddedCluster.Shape;
+import io.waystation.wire.body.TopicConfig;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** What applications rely on with default options, on three nodes with two broker groups. */
+@Execution(ExecutionMode.CONCURRENT)
+final class ClientBehaviourTest {
+    private static EmbeddedCluster cluster;
+    private static Waystation client;
+    private static Producer producer;
+
+    @BeforeAll
+    static void start(@TempDir Path directory) throws Exception {
+        cluster = new EmbeddedCluster(directory, Shape.LISTED, 3, Map.of());
+        cluster.detectFailuresSlowly();
+        cluster.admin().post("/broker-groups/g2/create", Map.of());
+        client = Waystation.connect(ClientOptions.of(cluster.nameServer()));
+        cluster.await("both masters", () -> client.admin().cluster().masters().size() == 2);
+        producer =
+                client.producer(
+                        ProducerOptions.group("shop").timeoutMs(60_000).attemptTimeoutMs(20_000));
+    }
+
+    @AfterAll
+    static void stop() {
+        client.close();
+        cluster.close();
+    }
+
+    @Test
+    void aConsumerGetsEverythingIfTheFirstSendCreatesItsTopic() throws Exception {
+        Set<String> pushed = consume("created");
+        Set<String> polled = ConcurrentHashMap.newKeySet();
+        PollingConsumer polling =
+                client.pollingConsumer(
+                        ConsumerOptions.group("polling").subscribe("created", "*"),
+                        (_, _, _) -> {});
+
+        Set<String> sent = send("created", 0, 20);
+
+        cluster.await("all messages", () -> pushed.equals(sent));
+        cluster.await(
+                "all polled messages",
+                () -> {
+                    polling.poll(100).forEach(message -> polled.add(message.text()));
+                    return polled.equals(sent);
+                });
+    }
+
+    @Test
+    void aConsumerSkipsOlderMessagesButNoneOfANewBrokerGroup() throws Exception {
+        createTopic("grown", "g1");
+        Set<String> old = send("grown", 0, 5);
+        // This client learns of the new group only after the messages have been sent there.
+        try (Waystation late = Waystation.connect(ClientOptions.of(cluster.nameServer()))) {
+            Set<String> received = ConcurrentHashMap.newKeySet();
+            PollingConsumer consumer =
+                    late.pollingConsumer(
+                            ConsumerOptions.group("late").subscribe("grown", "*"), (_, _, _) -> {});
+            createTopic("grown", "g2");
+            Set<String> sent = send("grown", 5, 45);
+
+            cluster.await(
+                    "all later messages",
+                    () -> {
+                        consumer.poll(100).forEach(message -> received.add(message.text()));
+                        return received.containsAll(sent);
+                    });
+            assertFalse(received.stream().anyMatch(old::contains), received::toString);
+        }
+    }
+
+    @Test
+    void aTimerIsCancelledByAMessageThatNamesIt() throws Exception {
+        createTopic("timers", "g1");
+        Set<String> received = consume("timers");
+        long dueMs = System.currentTimeMillis() + 3_600_000;
+        for (String prefix : List.of("", "timers+")) {
+            String id =
+                    producer.send(Message.of("timers", "cancelled").withDeliveryTime(dueMs)).id();
+            producer.send(
+                    Message.of("timers", "marker")
+                            .withDeliveryTime(dueMs + 300)
+                            .withProperty("TIMER_DEL_UNIQKEY", prefix + id));
+        }
+        producer.send(Message.of("timers", "kept").withDeliveryTime(dueMs));
+        producer.send(
+                Message.of("timers", "too late")
+                        .withDeliveryTime(1)
+                        .withProperty("TIMER_DEL_UNIQKEY", "gone"));
+        producer.send(Message.of("timers", "plain").withProperty("TIMER_DEL_UNIQKEY", "no timer"));
+
+        cluster.await("the plain message", () -> received.contains("plain"));
+        assertEquals(1, cluster.admin().get("/topics/timers/scheduled").path("messages").asInt());
+        assertEquals(1, client.admin().topicCount("timers").messages());
+    }
+
+    @Test
+    void aPropertyWithoutEffectRaisesAdviceThatNamesTheProducer() throws Exception {
+        producer.send(Message.of("urgent", "a").withProperty("_SYS_MSG_PRIORITY_", "9"));
+
+        cluster.await(
+                "the alarm",
+                () ->
+                        cluster.admin()
+                                .get("/alarms")
+                                .toString()
+                                .contains(
+                                        "The property _SYS_MSG_PRIORITY_ has no effect on the"
+                                            + " messages that the producer group shop at 127.0.0.1"
+                                            + " sends to the topic urgent."));
+    }
+
+    @Test
+    void aDuplicateWindowHoldsUnderANewMaster() throws Exception {
+        createTopic("payments", "g1");
+        cluster.admin().post("/topics/payments", Map.of("duplicateWindowSeconds", 600));
+        cluster.admin().post("/topics/payments/local-first", Map.of("on", false));
+        SendReceipt first = producer.send(Message.of("payments", "a").withDeduplicationKey("4711"));
+
+        String master = cluster.master();
+        cluster.handOverTo(
+                cluster.ids().stream().filter(id -> !id.equals(master)).findFirst().orElseThrow());
+        SendReceipt repeat =
+                producer.send(Message.of("payments", "b").withDeduplicationKey("4711"));
+
+        assertEquals(
+                List.of(first.queue(), first.offset()), List.of(repeat.queue(), repeat.offset()));
+        assertEquals(1, client.admin().topicCount("payments").messages());
+        assertTrue(
+                cluster.admin()
+                        .get("/topics/payments")
+                        .toString()
+                        .contains("\"duplicateWindowSeconds\":600"));
+    }
+
+    private static void createTopic(String name, String group) throws Exception {
+        client.admin().putTopic(new TopicConfig(name, 4, 4, 6, false), Set.of(group));
+        cluster.await(
+                "the route",
+                () ->
+                        client.admin().topics().contains(name)
+                                && client.puller("routes").queues(name).stream()
+                                        .anyMatch(queue -> queue.brokerName().equals(group)));
+    }
+
+    private static Set<String> consume(String topic) {
+        Set<String> received = ConcurrentHashMap.newKeySet();
+        client.consumer(
+                ConsumerOptions.group(topic + "-readers").subscribe(topic, "*"),
+                message -> received.add(message.text()));
+        return received;
+    }
+
+    private static Set<String> send(String topic, int from, int to) {
+        Set<String> bodies =
+                IntStream.range(from, to).mapToObj(Integer::toString).collect(Collectors.toSet());
+        bodies.forEach(body -> producer.send(Message.of(topic, body)));
+        return bodies;
+    }
+}

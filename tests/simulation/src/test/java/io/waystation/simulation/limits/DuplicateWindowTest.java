@@ -1,0 +1,178 @@
+package io.waystation.simulation.limits;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+
+import io.waystation.wire.RemotingCommand;
+import io.waystation.wire.RequestCode;
+import io.waystation.wire.ResponseCode;
+import io.waystation.wire.message.BatchBody;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+
+/** Repeated sends to a topic with a duplicate window, on a real store. */
+@Execution(ExecutionMode.CONCURRENT)
+final class DuplicateWindowTest {
+    private static final String TOPIC = "orders";
+
+    private OneBroker broker;
+
+    @BeforeEach
+    void start(@TempDir Path directory) {
+        broker = new OneBroker(directory);
+        setWindow("600");
+    }
+
+    @AfterEach
+    void stop() {
+        broker.close();
+    }
+
+    @Test
+    void aRepeatGetsTheFirstResultAlsoAfterARestart() {
+        String byKey = result(keyed("a", "id1", "order-1"));
+        String byId = result(plain("b", "id2"));
+        for (int run = 0; run < 2; run++) {
+            assertEquals(byKey, result(keyed("another body", "id3", "order-1")));
+            assertEquals(byId, result(plain("b", "id2")));
+            broker.reopen();
+            broker.attach();
+            broker.await("the master", broker::isMaster);
+        }
+        assertEquals(2, stored());
+    }
+
+    @Test
+    void anIdAloneOrALookupKeyMakesNoRepeat() {
+        broker.ok(plain("a", "id"));
+        broker.ok(plain("b", "id"));
+        broker.ok(Requests.send(TOPIC, "a", "UNIQ_KEY\1id\2color\1red\2"));
+        broker.ok(Requests.send(TOPIC, "c", "UNIQ_KEY\1id1\2KEYS\1k\2"));
+        broker.ok(Requests.send(TOPIC, "c", "UNIQ_KEY\1id2\2KEYS\1k\2"));
+        broker.ok(keyed("c", "id3", "k"));
+        assertEquals(6, stored());
+    }
+
+    @Test
+    void copiesThatAreInFlightTogetherAreStoredOnce() {
+        List<CompletableFuture<RemotingCommand>> copies =
+                IntStream.range(0, 200)
+                        .mapToObj(i -> broker.start(keyed("a", "id" + i, "key" + i % 4)))
+                        .toList();
+
+        assertEquals(
+                4,
+                copies.stream().map(each -> each.join().requiredText("msgId")).distinct().count());
+        assertEquals(4, stored());
+    }
+
+    @Test
+    void aBatchStoresOnlyItsNewMessages() {
+        String first = broker.ok(keyed("a", "id", "old")).requiredText("msgId");
+
+        String[] ids =
+                broker.ok(batch("new", "old", "new", "last")).requiredText("msgId").split(",", -1);
+
+        assertEquals(List.of(first, ids[0]), List.of(ids[1], ids[2]));
+        assertEquals(3, Arrays.stream(ids).distinct().count());
+        assertEquals(3, stored());
+    }
+
+    @Test
+    void retriesAndAnOperatorsResendsAreExempt() {
+        broker.ok(keyed("a", "id", "key"));
+        broker.ok(keyed("a", "id", "key").add("reconsumeTimes", 1));
+        broker.ok(Requests.with(keyed("a", "id", "key"), "producerGroup", "waystation-console"));
+        assertEquals(3, stored());
+    }
+
+    @Test
+    void aRefusedSendLeavesNoKeyBehind() {
+        RemotingCommand refused = broker.call(Requests.with(keyed("a", "id", "key"), "queueId", 7));
+        assertNotEquals(ResponseCode.SUCCESS, refused.code());
+
+        broker.ok(keyed("a", "id", "key"));
+        assertEquals(1, stored());
+    }
+
+    @Test
+    void aKeyOfADeletedTopicOrAnEndedWindowIsNew() {
+        broker.ok(keyed("a", "id", "key"));
+        broker.ok(RemotingCommand.request(RequestCode.DELETE_TOPIC_IN_BROKER).add("topic", TOPIC));
+        setWindow("600");
+        broker.ok(keyed("a", "id", "key"));
+        assertEquals(1, stored());
+
+        setWindow("1");
+        broker.await(
+                "the end of the window",
+                () -> broker.ok(keyed("a", "id", "key")).requiredLong("queueOffset") == 1);
+        setWindow("0");
+        broker.ok(keyed("a", "id", "key"));
+        assertEquals(3, stored());
+    }
+
+    @Test
+    void refusesAWindowOutOfRange() {
+        for (String text : List.of("28801", "-1", "10m", "", "99999999999")) {
+            broker.expect(ResponseCode.INVALID_PARAMETER, window(text));
+        }
+    }
+
+    private void setWindow(String seconds) {
+        broker.ok(window(seconds));
+    }
+
+    private static RemotingCommand window(String seconds) {
+        return Requests.createTopic(TOPIC, 1, 1)
+                .add("attributes", "+duplicate.window.seconds=" + seconds);
+    }
+
+    private String result(RemotingCommand send) {
+        RemotingCommand response = broker.ok(send);
+        // The address in a message id changes with the broker's port.
+        return response.requiredText("msgId").substring(16)
+                + "@"
+                + response.requiredLong("queueOffset");
+    }
+
+    private long stored() {
+        return broker.ok(Requests.onQueue(RequestCode.GET_MAX_OFFSET, "", TOPIC, 0))
+                .requiredLong("offset");
+    }
+
+    private static RemotingCommand plain(String body, String id) {
+        return Requests.send(TOPIC, body, "UNIQ_KEY\1" + id + "\2");
+    }
+
+    private static RemotingCommand keyed(String body, String id, String key) {
+        return Requests.send(TOPIC, body, "UNIQ_KEY\1" + id + "\2DEDUPLICATION_KEY\1" + key + "\2");
+    }
+
+    private static RemotingCommand batch(String... keys) {
+        ByteBuffer body = ByteBuffer.allocate(1_024);
+        for (String key : keys) {
+            BatchBody.append(body, 0, utf8("x"), utf8("_AMQ_DUPL_ID\1" + key + "\2"));
+        }
+        return Requests.send(TOPIC, "", "")
+                .add("batch", true)
+                .withBody(Arrays.copyOf(body.array(), body.position()));
+    }
+
+    private static ByteBuffer utf8(String text) {
+        return ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
+    }
+}
