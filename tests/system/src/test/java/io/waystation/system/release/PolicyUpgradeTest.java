@@ -3,6 +3,7 @@ package io.waystation.system.release;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.waystation.client.Waystation;
+import io.waystation.system.drill.TestCluster;
 import io.waystation.system.server.ServerKind;
 
 import org.junit.jupiter.api.Tag;
@@ -59,8 +60,9 @@ final class PolicyUpgradeTest {
     private static Map<String, String> limitsInForce(Deployment nodes) throws Exception {
         Map<String, String> limits = new TreeMap<>();
         for (String topic : IN_FORCE.keySet()) {
-            String preview = nodes.run("retention", "set", topic, "--quota=900GB", "--dry-run");
-            limits.put(topic, preview.replaceAll("(?s).*before: ([^\\n]*).*", "$1"));
+            String preview =
+                    nodes.run("retention", "set", topic, "--quota=900GB", "--dry-run", "--json");
+            limits.put(topic, TestCluster.JSON.readTree(preview).at("/limits/0/before").asText());
         }
         return limits;
     }
