@@ -3,6 +3,7 @@ package io.waystation.launcher;
 import io.waystation.apiclient.ApiException;
 import io.waystation.client.WaystationException;
 import io.waystation.drill.cluster.ClusterException;
+import io.waystation.launcher.cli.CommandGroup;
 import io.waystation.launcher.cli.CompletionCommand;
 import io.waystation.launcher.cli.HelpCommand;
 import io.waystation.launcher.cli.bridge.BridgeCommand;
@@ -64,6 +65,7 @@ import picocli.CommandLine.Command;
 import java.io.PrintWriter;
 import java.nio.file.FileSystemException;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -151,7 +153,12 @@ public final class Main extends RootCommand {
         // would slow down every command and every node start.
         CommandLine line =
                 selfContainedCommand(args)
-                        .map(command -> new CommandLine(new RootCommand()).addSubcommand(command))
+                        .map(
+                                command ->
+                                        new CommandLine(new RootCommand())
+                                                .addSubcommand(
+                                                        CommandGroup.select(
+                                                                command, List.of(args))))
                         .orElseGet(() -> new CommandLine(new Main()));
         line.<RootCommand>getCommand().setUsesStandardOutput(usesStandardOutput);
         HelpCommand.joinSentences(line);
