@@ -70,13 +70,13 @@ final class DuplicateWindowTest {
     void copiesThatAreInFlightTogetherAreStoredOnce() {
         List<CompletableFuture<RemotingCommand>> copies =
                 IntStream.range(0, 200)
-                        .mapToObj(i -> broker.start(keyed("a", "id" + i, "key" + i % 4)))
+                        .mapToObj(i -> broker.start(keyed("a", "id" + i, "key" + i / 4)))
                         .toList();
 
         assertEquals(
-                4,
+                50,
                 copies.stream().map(each -> each.join().requiredText("msgId")).distinct().count());
-        assertEquals(4, stored());
+        assertEquals(50, stored());
     }
 
     @Test

@@ -248,7 +248,7 @@ record Fixture(Released release, String name) {
             new LevelThreeData(nodes, nodes.release()).verifyBackedUp(api);
         }
         if (release.hasLevelFour()) {
-            new SparseData(nodes).verify();
+            new SparseData(nodes).verifyRestored();
             new LevelFourData(nodes).verify(api);
         }
     }

@@ -54,6 +54,20 @@ record SparseData(Deployment nodes) {
     }
 
     void verify() throws IOException {
+        assertEquals(ROUNDS * PURGED_PER_ROUND, verifyMessages());
+    }
+
+    /** A restore into a cluster skips offsets, so that the purged topic starts later. */
+    void verifyRestored() throws IOException {
+        if (nodes.isStandalone()) {
+            verify();
+        } else {
+            assertTrue(verifyMessages() > 1L << 44);
+        }
+    }
+
+    /** Returns the first offset of the purged topic. */
+    private long verifyMessages() throws IOException {
         for (String node : nodes.nodes()) {
             assertTrue(hasSparseSegment(node), node);
         }
@@ -68,7 +82,7 @@ record SparseData(Deployment nodes) {
             SampleTopic purged = new SampleTopic(client, PURGED);
             assertEquals(List.of(), purged.bodies());
             MessageQueue queue = purged.queues().getFirst();
-            assertEquals(ROUNDS * PURGED_PER_ROUND, client.puller("Reader").minOffset(queue));
+            return client.puller("Reader").minOffset(queue);
         }
     }
 

@@ -4,6 +4,7 @@ import io.waystation.client.Admin;
 import io.waystation.client.WaystationException;
 import io.waystation.management.ClientErrors;
 import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.Resource;
 import io.waystation.management.core.connect.CopyProperties;
 import io.waystation.management.messaging.quarantine.Republished.Result;
 import io.waystation.spi.replication.KeptMessage;
@@ -45,7 +46,6 @@ final class Republishing extends QuarantineScan {
     static final String STORED = "WAYSTATION_QUARANTINE_STORED";
 
     private static final int MESSAGES_MAX = 500;
-    private static final String PRODUCER = "waystation-quarantine";
     private static final int ANY_QUEUE = -1;
 
     private final long nowMs = System.currentTimeMillis();
@@ -205,7 +205,7 @@ final class Republishing extends QuarantineScan {
                         stored.topic(),
                         targets.computeIfAbsent(stored.topic(), this::target),
                         hasQueue ? stored.queueId() : ANY_QUEUE);
-        admin.sendAgain(PRODUCER, queue, stored, properties);
+        admin.sendAgain(Resource.CONSOLE_GROUP, queue, stored, properties);
     }
 
     /**
