@@ -62,7 +62,7 @@ final class PolicyUpgradeTest {
         for (String topic : IN_FORCE.keySet()) {
             String preview =
                     nodes.run("retention", "set", topic, "--quota=900GB", "--dry-run", "--json");
-            limits.put(topic, TestCluster.JSON.readTree(preview).at("/limits/0/before").asText());
+            limits.put(topic, TestCluster.JSON.readTree(preview).at("/0/limits/0/before").asText());
         }
         return limits;
     }
