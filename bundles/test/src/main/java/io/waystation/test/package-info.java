@@ -1,5 +1,3 @@
 /** Real Waystation nodes for an application's tests; start with {@link WaystationTest}. */
 @NullMarked
 package io.waystation.test;
-
-import org.jspecify.annotations.NullMarked;

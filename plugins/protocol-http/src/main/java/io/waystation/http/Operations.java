@@ -9,6 +9,7 @@ import io.waystation.spi.protocol.topic.TopicConsumer;
 import io.waystation.spi.protocol.topic.TopicDelivery;
 import io.waystation.spi.protocol.topic.TopicMessage;
 
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -26,6 +27,7 @@ record Operations(ClientSession session, BooleanSupplier isEnding) {
     /** Long enough for an election. */
     static final long TIMEOUT_MS = 10_000;
 
+    private static final String DEDUPLICATION_KEY = "DEDUPLICATION_KEY";
     private static final long MS_PER_S = 1_000;
     private static final long DELAY_SECONDS_MAX = Integer.MAX_VALUE;
     private static final long INVISIBLE_SECONDS = 30;
@@ -79,10 +81,11 @@ record Operations(ClientSession session, BooleanSupplier isEnding) {
     private CompletionStage<Response> send(String topic, Request request) {
         long nowMs = System.currentTimeMillis();
         long delayMs = request.takeNumber("delaySeconds", 0, 0, DELAY_SECONDS_MAX) * MS_PER_S;
+        Map<String, String> properties = properties(request);
         TopicMessage message =
                 new TopicMessage(
                         topic,
-                        UUID.randomUUID().toString().replace("-", "").toUpperCase(Locale.ROOT),
+                        id(topic, properties.getOrDefault(DEDUPLICATION_KEY, "")),
                         request.body(),
                         TopicMessage.Compression.NONE,
                         request.take("tag", ""),
@@ -91,12 +94,22 @@ record Operations(ClientSession session, BooleanSupplier isEnding) {
                         delayMs == 0 ? 0 : nowMs + delayMs,
                         nowMs,
                         "",
-                        properties(request));
+                        properties);
         request.requireNoOther(
                 "tag, key, orderingKey, delaySeconds, deduplicationKey and property.NAME");
         return session.producer()
                 .send(message, TIMEOUT_MS)
                 .thenApply(_ -> Response.ok(Map.of("id", message.id())));
+    }
+
+    /** A repeat is not stored, so its response needs the id of its original. */
+    private static String id(String topic, String deduplicationKey) {
+        UUID id =
+                deduplicationKey.isEmpty()
+                        ? UUID.randomUUID()
+                        : UUID.nameUUIDFromBytes(
+                                (topic + " " + deduplicationKey).getBytes(StandardCharsets.UTF_8));
+        return id.toString().replace("-", "").toUpperCase(Locale.ROOT);
     }
 
     private static List<String> keys(Request request) {
@@ -111,7 +124,7 @@ record Operations(ClientSession session, BooleanSupplier isEnding) {
         Map<String, String> properties = request.takePrefixed("property.");
         String key = request.take("deduplicationKey", "");
         if (!key.isEmpty()) {
-            properties.put("DEDUPLICATION_KEY", key);
+            properties.put(DEDUPLICATION_KEY, key);
         }
         for (String name : List.of("traceparent", "tracestate")) {
             if (!request.header(name).isEmpty()) {

@@ -33,6 +33,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashSet;
 import java.util.List;
@@ -154,6 +155,22 @@ final class HttpProtocolTest {
                         .statusCode());
         assertEquals(
                 1, node.administrator().get("/topics/delayed/scheduled").path("messages").asInt());
+    }
+
+    @Test
+    void aRepeatGetsTheIdOfItsOriginal() throws Exception {
+        node.administrator().post("/topics", Map.of("name", "once", "queues", 1));
+        node.administrator().post("/topics/once", Map.of("duplicateWindowSeconds", 600));
+        List<String> ids = new ArrayList<>();
+        for (String key : List.of("a", "a", "b")) {
+            ids.add(ok("/topics/once/messages?deduplicationKey=" + key).path("id").asText());
+        }
+
+        assertEquals(ids.get(0), ids.get(1));
+        assertEquals(
+                List.of(ids.get(0), ids.get(2)),
+                ok("/topics/once/groups/once/receive?max=32&waitSeconds=20")
+                        .findValuesAsText("id"));
     }
 
     @Test

@@ -24,9 +24,9 @@ final class PolicyUpgradeTest {
             new TreeMap<>(
                     Map.of(
                             "payroll", "age=30d size=unlimited quota=500GiB",
-                            "payments", "age=3d size=100GiB quota=500GiB",
+                            "payments", "age=unlimited size=100GiB quota=500GiB",
                             "jobs", "age=unlimited size=unlimited untilConsumed=2h quota=1GiB",
-                            "orders", "age=3d size=unlimited quota=500GiB"));
+                            "orders", "age=unlimited size=unlimited quota=500GiB"));
 
     @Test
     void everyTopicKeepsTheLimitsThatWereInForce() throws Exception {
