@@ -113,7 +113,8 @@ final class JmsFormatTest {
                 JmsCommand.REPUBLISH,
                 messages(message(JmsAddress.topic("unsubscribed"), "republished")));
         node.advanceTime(500);
-        // JmsUndeleteTest and JmsSubscriberFormatTest have the fixtures of feature level 4.
+        // JmsUndeleteTest and JmsSubscriberFormatTest have the fixtures of feature level 4,
+        // and JmsDuplicateTest has that of level 5.
         // Only lower levels relocate payloads, as in the fixture of format 1.
         assertEquals(
                 List.of(
@@ -123,7 +124,10 @@ final class JmsFormatTest {
                         Table.UNDELETABLE,
                         Table.SUCCESSOR,
                         Table.FAN_OUT,
-                        Table.RELOCATED),
+                        Table.RELOCATED,
+                        Table.UNCOMMITTED_KEY,
+                        Table.SENT_KEY,
+                        Table.SENT_KEY_EXPIRY),
                 Stream.of(Table.values()).filter(table -> !node.hasRows(table)).toList());
 
         List<String> records = node.encodedLog();

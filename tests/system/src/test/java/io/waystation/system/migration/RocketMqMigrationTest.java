@@ -396,8 +396,9 @@ final class RocketMqMigrationTest {
                                 "--dry-run"));
         await("its delivery", () -> assertEquals(List.of(), shop.missing(Set.of(PUSH + " late"))));
         awaitFinishable();
-        long letterCount = deadLettersAtSource();
         String finished = succeed("migrate", "finish");
+        // Before the finish, the counting consumer would block it.
+        long letterCount = deadLettersAtSource();
         assertTrue(
                 finished.contains("Dead letters copied: " + letterCount + ".")
                         && finished.contains("cannot be known"),
