@@ -65,6 +65,8 @@ final class JavaApi {
             // TransactionHelper cannot be loaded without Spring.
             case "openmessaging" ->
                     describe(release, module, "[^-]+/sofamq/(?!.*TransactionHelper)[^-]+");
+            // OpenTelemetryInterceptor cannot be loaded without OpenTelemetry.
+            case "client" -> describe(release, module, "io/waystation/(?!.*OpenTelemetry)[^-]+");
             default -> describe(release, module, "io/waystation/[^-]+");
         };
     }
