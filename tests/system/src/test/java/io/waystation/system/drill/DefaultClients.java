@@ -86,7 +86,15 @@ final class DefaultClients implements AutoCloseable {
     }
 
     synchronized String describePauses() {
-        return version + " deliveries paused for a second or more, in ms: " + pausesMs;
+        if (received.isEmpty()) {
+            return version + " received nothing";
+        }
+        // A pause that has not ended is not in the list.
+        return "%s deliveries paused for a second or more, in ms: %s; the last was %d ms ago"
+                .formatted(
+                        version,
+                        pausesMs,
+                        TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - receivedNs));
     }
 
     @Override
