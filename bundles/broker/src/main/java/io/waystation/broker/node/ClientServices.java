@@ -188,9 +188,9 @@ final class ClientServices implements AutoCloseable {
         return transactions;
     }
 
-    /** Called when this site's role changes. A mirror's messages arrive without a send. */
+    /** Called when this site's role changes. */
     void siteChanged() {
-        deduplicator.forgetSends();
+        deduplicator.siteChanged(engine.site().fence().isOwner());
     }
 
     /**
@@ -199,7 +199,7 @@ final class ClientServices implements AutoCloseable {
      */
     void elected() {
         sessions.elected();
-        deduplicator.elected();
+        deduplicator.elected(engine.site().fence().isOwner());
         traffic.acknowledgements().elected();
     }
 

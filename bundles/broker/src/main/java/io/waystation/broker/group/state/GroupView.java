@@ -176,4 +176,9 @@ public final class GroupView {
     public long appliedPosition() {
         return store.appliedPosition();
     }
+
+    /** Returns the end of the log, including the records that are not committed yet. */
+    public long endPosition() {
+        return store.log().bounds().endPosition();
+    }
 }

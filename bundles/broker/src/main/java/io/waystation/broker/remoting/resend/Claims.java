@@ -12,16 +12,18 @@ import java.util.function.LongSupplier;
 /** The keys of the sends that the key index cannot find yet. Thread-safe. */
 final class Claims {
     /** A write that was rolled back leaves a position that an idle log never reaches. */
-    private static final long UNAPPLIED_NS_MAX = TimeUnit.SECONDS.toNanos(10);
+    private static final long UNWRITTEN_NS_MAX = TimeUnit.SECONDS.toNanos(10);
 
     private final Set<Long> held = ConcurrentHashMap.newKeySet();
     private final Queue<Ended> unapplied = new ConcurrentLinkedQueue<>();
     private final LongSupplier appliedPosition;
+    private final LongSupplier endPosition;
     private final NodeClock clock;
 
     private record Ended(Set<Long> keys, long position, long timeNs) {}
 
-    Claims(LongSupplier appliedPosition, NodeClock clock) {
+    Claims(LongSupplier appliedPosition, LongSupplier endPosition, NodeClock clock) {
+        this.endPosition = endPosition;
         this.appliedPosition = appliedPosition;
         this.clock = clock;
     }
@@ -54,6 +56,7 @@ final class Claims {
 
     private boolean isOver(Ended send) {
         return send.position < appliedPosition.getAsLong()
-                || clock.monotonicNs() - send.timeNs > UNAPPLIED_NS_MAX;
+                || (clock.monotonicNs() - send.timeNs > UNWRITTEN_NS_MAX
+                        && send.position >= endPosition.getAsLong());
     }
 }

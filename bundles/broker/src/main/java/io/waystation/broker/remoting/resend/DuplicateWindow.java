@@ -58,11 +58,16 @@ final class DuplicateWindow {
         }
     }
 
-    DuplicateWindow(GroupView view, StoredCopies copies, NodeClock clock) {
+    /**
+     * Creates a window that has seen no send.
+     *
+     * @param uncheckedUntilMs the store time of the last message that another master or site wrote
+     */
+    DuplicateWindow(GroupView view, StoredCopies copies, NodeClock clock, long uncheckedUntilMs) {
         this.copies = copies;
         this.clock = clock;
-        claims = new Claims(view::appliedPosition, clock);
-        recent = new RecentKeys(view.lastTimeMs(), clock::wallMs);
+        claims = new Claims(view::appliedPosition, view::endPosition, clock);
+        recent = new RecentKeys(uncheckedUntilMs, clock::wallMs);
     }
 
     /** Returns null if a copy of one of the messages is still being stored. */

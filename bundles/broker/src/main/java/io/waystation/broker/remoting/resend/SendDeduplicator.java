@@ -56,6 +56,9 @@ public final class SendDeduplicator {
     /** Created on first use, because of its size. */
     private volatile @Nullable DuplicateWindow window;
 
+    /** Whether another site may have written to the log since the election. Guarded by this. */
+    private boolean mayHaveMirrored = true;
+
     private record Election(long untilNs, long lastTimeMs) {}
 
     /**
@@ -81,14 +84,18 @@ public final class SendDeduplicator {
      * Starts the period during which sends are checked for duplicates. Must be called when this
      * node becomes master, before it writes.
      */
-    public void elected() {
+    public synchronized void elected(boolean isPrimarySite) {
         election = new Election(clock.monotonicNs() + WINDOW_NS, view.lastTimeMs());
-        forgetSends();
+        mayHaveMirrored = !isPrimarySite;
+        window = null;
     }
 
-    /** Must be called when the log may have gained messages that this object has not checked. */
-    public synchronized void forgetSends() {
-        window = null;
+    /** Must be called when the site's role changes. A mirror's messages arrive without a send. */
+    public synchronized void siteChanged(boolean isPrimarySite) {
+        mayHaveMirrored |= !isPrimarySite;
+        if (mayHaveMirrored) {
+            window = null;
+        }
     }
 
     /** Returns whether a topic has a duplicate window. */
@@ -114,7 +121,10 @@ public final class SendDeduplicator {
     private synchronized DuplicateWindow openWindow() {
         DuplicateWindow current = window;
         if (current == null) {
-            current = new DuplicateWindow(view, copies, clock);
+            Election last = election;
+            long uncheckedUntilMs =
+                    last == null || mayHaveMirrored ? view.lastTimeMs() : last.lastTimeMs;
+            current = new DuplicateWindow(view, copies, clock, uncheckedUntilMs);
             window = current;
         }
         return current;

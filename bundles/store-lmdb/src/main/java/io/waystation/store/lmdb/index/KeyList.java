@@ -72,12 +72,26 @@ public final class KeyList {
      * @return false if the visitor stopped the iteration
      */
     public boolean walk(int hash, long from, long to, LongPredicate visitor) {
-        for (int i = count - 1; i >= 0; i--) {
-            long position = positions[i];
-            if (hashes[i] == hash && position >= from && position < to && !visitor.test(position)) {
+        for (int i = countBefore(to) - 1; i >= 0 && positions[i] >= from; i--) {
+            if (hashes[i] == hash && !visitor.test(positions[i])) {
                 return false;
             }
         }
         return true;
+    }
+
+    /** Returns the number of entries before a position. Positions never decrease. */
+    private int countBefore(long position) {
+        int low = 0;
+        int high = count;
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (positions[middle] < position) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low;
     }
 }
