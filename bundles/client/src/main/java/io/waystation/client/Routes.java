@@ -1,5 +1,6 @@
 package io.waystation.client;
 
+import java.util.Objects;
 import io.waystation.wire.message.Names;
 
 import org.jspecify.annotations.Nullable;
@@ -123,8 +124,25 @@ final class Routes {
      * the refresh fails, the cached route is kept.
      */
     void refreshAfterFailure(String topic) {
-        nameServers.rotate();
+        // One step for each request. An even number of failures would otherwise lead back to the
+        // same one of two name servers, time after time.
+        if (!inFlight.containsKey(topic)) {
+            nameServers.rotate();
+        }
         refreshQuietly(topic);
+    }
+
+    /**
+     * Returns a task that calls {@link #refreshAfterFailure}, unless the route has been fetched in
+     * the meantime. That route must get its chance before another name server replaces it.
+     */
+    Runnable laterRefresh(String topic) {
+        TopicRoute failed = cache.get(topic);
+        return () -> {
+            if (Objects.equals(cache.get(topic), failed)) {
+                refreshAfterFailure(topic);
+            }
+        };
     }
 
     private void refreshQuietly(String topic) {

@@ -153,6 +153,25 @@ class FailoverTest {
     }
 
     @Test
+    void failuresThatShareARequestMoveOnByOneNameServer() throws Exception {
+        try (FakeCluster one = new FakeCluster(1);
+                FakeCluster other = new FakeCluster(1);
+                ClientCore core = new ClientCore(ClientOptions.of(one.nameServer() + ";" + other.nameServer()).connectTimeoutMs(600_000).callTimeoutMs(600_000))) {
+            for (int round = 0; round < 2; round++) {
+                CompletableFuture<Void> delay = new CompletableFuture<>();
+                one.routeDelay = delay;
+                other.routeDelay = delay;
+                core.routes().refreshAfterFailure(FakeCluster.TOPIC);
+                core.routes().refreshAfterFailure(FakeCluster.TOPIC);
+                CompletableFuture<TopicRoute> shared = core.routes().refresh(FakeCluster.TOPIC);
+                delay.complete(null);
+                shared.get(PROMPT_NS, TimeUnit.NANOSECONDS);
+            }
+            assertEquals(List.of(1, 1), List.of(one.routeRequests.get(), other.routeRequests.get()));
+        }
+    }
+
+    @Test
     void sendToAutoCreatedTopicFailsOver() throws Exception {
         try (FakeCluster cluster = new FakeCluster(1)) {
             cluster.autoCreatesTopics = true;
