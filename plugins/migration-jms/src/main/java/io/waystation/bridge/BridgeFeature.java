@@ -23,10 +23,8 @@ import io.waystation.spi.site.SiteConfigurations;
 import io.waystation.spi.text.Text;
 import io.waystation.spi.topology.ClusterTopology;
 
-import org.osgi.framework.BundleContext;
 
 import java.util.List;
-import java.util.Optional;
 
 /** The routes and background work of the JMS bridge. */
 public final class BridgeFeature implements ManagementFeature {
@@ -66,7 +64,7 @@ public final class BridgeFeature implements ManagementFeature {
     }
 
     private static boolean isMirror(NodeServices node) {
-        BundleContext container = node.get(BundleContext.class);
+        
         String site = node.get(SiteConfigurations.class).current().site();
         if (site.isEmpty()) {
             return false;
@@ -74,8 +72,7 @@ public final class BridgeFeature implements ManagementFeature {
         GroupName home = node.get(ClusterTopology.class).current().jmsHome();
         // A standalone node has no topology, so all of its groups decide.
         List<String> mirrors =
-                Optional.ofNullable(container.getServiceReference(DisasterRecovery.class))
-                        .map(container::getService)
+                node.dynamic(DisasterRecovery.class).find()
                         .map(DisasterRecovery::lastStatus)
                         .orElse(List.of())
                         .stream()

@@ -1,5 +1,6 @@
 package io.waystation.webapp.ui;
 
+import io.waystation.management.monitoring.alert.Alarms;
 import com.vaadin.flow.component.HasElement;
 import com.vaadin.flow.component.Key;
 import com.vaadin.flow.component.KeyModifier;
@@ -51,7 +52,7 @@ public final class MainLayout extends AppLayout implements BeforeEnterObserver {
         Management management = CurrentUser.management();
         HorizontalLayout right =
                 new HorizontalLayout(
-                        new AlarmIndicator(operator.alarms()),
+                        new AlarmIndicator(operator.feature(Alarms.class)),
                         timeZone(),
                         language(),
                         colours(),

@@ -1,5 +1,6 @@
 package io.waystation.webapp.ui;
 
+import io.waystation.management.cluster.Nodes;
 import com.vaadin.flow.component.Component;
 import com.vaadin.flow.component.UI;
 import com.vaadin.flow.component.dialog.Dialog;
@@ -66,7 +67,7 @@ public final class RestartScreen {
         Operator operator = view.operator();
         String node = CurrentUser.management().nodeId();
         CurrentUser.setResumeCookie();
-        show(view, path, () -> view.attempt(() -> operator.nodes().restart(node, now)));
+        show(view, path, () -> view.attempt(() -> operator.feature(Nodes.class).restart(node, now)));
     }
 
     /**

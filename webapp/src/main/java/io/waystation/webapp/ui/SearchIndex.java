@@ -1,5 +1,14 @@
 package io.waystation.webapp.ui;
 
+import io.waystation.management.security.acl.ClientUsers;
+import io.waystation.management.cluster.settings.GroupSettings;
+import io.waystation.management.monitoring.alert.ClusterSettings;
+import io.waystation.management.recovery.site.SiteChanges;
+import io.waystation.management.messaging.jms.JmsManagement;
+import io.waystation.management.cluster.BrokerGroups;
+import io.waystation.management.cluster.settings.NodeSettings;
+import io.waystation.management.messaging.ConsumerGroups;
+import io.waystation.management.messaging.Topics;
 import io.waystation.management.ManagementException;
 import io.waystation.management.cluster.settings.SettingState;
 import io.waystation.management.core.connect.BrokerGroup;
@@ -70,17 +79,17 @@ final class SearchIndex {
         add("search.page", () -> menu.entries().stream().flatMap(entry -> tabs(entry, operator)));
         add(
                 "topics.name",
-                () -> named(operator.topics().list(false).stream().map(Topic::name), Links::topic));
+                () -> named(operator.feature(Topics.class).list(false).stream().map(Topic::name), Links::topic));
         add(
                 "search.group",
                 () ->
                         named(
-                                operator.groups().list().stream().map(ConsumerGroup::name),
+                                operator.feature(ConsumerGroups.class).list().stream().map(ConsumerGroup::name),
                                 Links::consumerGroup));
         add(
                 "search.jms",
                 () ->
-                        operator.jms().destinations().stream()
+                        operator.feature(JmsManagement.class).destinations().stream()
                                 .map(
                                         each ->
                                                 new Item(
@@ -88,23 +97,23 @@ final class SearchIndex {
                                                         "",
                                                         Links.jmsDestination(
                                                                 each.kind(), each.name()))));
-        add("nodes.node", () -> named(operator.nodeSettings().nodes().stream(), Links::node));
+        add("nodes.node", () -> named(operator.feature(NodeSettings.class).nodes().stream(), Links::node));
         add(
                 "overview.group",
                 () ->
                         named(
-                                operator.brokerGroups().list().stream().map(BrokerGroup::name),
+                                operator.feature(BrokerGroups.class).list().stream().map(BrokerGroup::name),
                                 Links::brokerGroup));
         add(
                 "search.clientUser",
                 () ->
                         named(
-                                operator.clientUsers().list().stream().map(ClientUser::accessKey),
+                                operator.feature(ClientUsers.class).list().stream().map(ClientUser::accessKey),
                                 key -> Links.filtered("client-users", key)));
         add(
                 "search.setting",
                 () ->
-                        operator.settings().read().keySet().stream()
+                        operator.feature(ClusterSettings.class).read().keySet().stream()
                                 .map(
                                         each ->
                                                 setting(
@@ -116,15 +125,15 @@ final class SearchIndex {
                 "search.nodeSetting",
                 () ->
                         options(
-                                operator.nodeSettings().read(List.of(ownNode)).settings(),
+                                operator.feature(NodeSettings.class).read(List.of(ownNode)).settings(),
                                 Links.NODE_SETTINGS));
         add(
                 "search.groupSetting",
-                () -> options(operator.groupSettings().read(), Links.GROUP_SETTINGS));
+                () -> options(operator.feature(GroupSettings.class).read(), Links.GROUP_SETTINGS));
         add(
                 "search.siteSetting",
                 () ->
-                        operator.siteChanges().overview().settings().keySet().stream()
+                        operator.feature(SiteChanges.class).overview().settings().keySet().stream()
                                 .map(key -> setting(key.replace("dr.", "link."), key, "sites")));
         loaded =
                 CompletableFuture.allOf(

@@ -149,7 +149,7 @@ public final class HttpApi {
      */
     private static boolean isRestrictedLink(Route route, Operator operator, byte[] body) {
         return route.endpoint().action().equals(JmsManagement.PUT_JMS_DESTINATION.name())
-                && !operator.jms().mayLink()
+                && !operator.feature(JmsManagement.class).mayLink()
                 && Json.parseObject(body)
                         .propertyStream()
                         .anyMatch(

@@ -1,5 +1,7 @@
 package io.waystation.management.api;
 
+import io.waystation.management.monitoring.diagnostics.Diagnostics;
+import io.waystation.management.monitoring.metrics.History;
 import io.waystation.management.Endpoint;
 import io.waystation.management.core.connect.ClusterStatus;
 import io.waystation.management.monitoring.metrics.Period;
@@ -24,7 +26,7 @@ record OperatorApi(Operator operator) {
             action = "SEE_CLUSTER",
             summary = "Returns this node's measurements of the cluster; null marks a gap")
     Timeline history(Period last) {
-        return operator.history().read(last);
+        return operator.feature(History.class).read(last);
     }
 
     @Endpoint(
@@ -33,7 +35,7 @@ record OperatorApi(Operator operator) {
             summary = "Returns this node's thread dump and metrics")
     NodeDiagnostics diagnostics() {
         return new NodeDiagnostics(
-                operator.diagnostics().threads(operator.diagnostics().localNode()),
+                operator.feature(Diagnostics.class).threads(operator.feature(Diagnostics.class).localNode()),
                 operator.metrics());
     }
 

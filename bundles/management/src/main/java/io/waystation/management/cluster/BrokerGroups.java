@@ -1,5 +1,7 @@
 package io.waystation.management.cluster;
 
+import io.waystation.management.Endpoint;
+import io.waystation.management.Default;
 import io.waystation.controller.Configuration;
 import io.waystation.controller.ControllerState;
 import io.waystation.controller.Election;
@@ -70,6 +72,10 @@ public final class BrokerGroups {
     }
 
     /** Returns all broker groups, sorted by name. */
+    @Endpoint(
+            route = "GET /broker-groups",
+            action = "SEE_BROKER_GROUPS",
+            summary = "Lists the broker groups")
     public List<BrokerGroup> list() {
         return context.read(SEE_BROKER_GROUPS, () -> reader.read().groups());
     }
@@ -79,6 +85,10 @@ public final class BrokerGroups {
      *
      * @throws ManagementException NOT_FOUND if there is no such group
      */
+    @Endpoint(
+            route = "GET /broker-groups/{name}",
+            action = "SEE_BROKER_GROUPS",
+            summary = "Returns a broker group")
     public BrokerGroup get(String name) {
         return context.read(SEE_BROKER_GROUPS, () -> current(name));
     }
@@ -100,6 +110,10 @@ public final class BrokerGroups {
      *
      * @throws ManagementException NOT_FOUND if there is no such group
      */
+    @Endpoint(
+            route = "GET /broker-groups/{name}/history",
+            action = "SEE_BROKER_GROUPS",
+            summary = "Lists recent elections, newest first")
     public List<RoleChange> history(String name) {
         return context.read(
                 SEE_BROKER_GROUPS,
@@ -137,8 +151,12 @@ public final class BrokerGroups {
      * Previews a handover. A handover loses no acknowledged message: a send that arrives during it
      * is rejected with a retryable code, and its retry reaches the new master.
      */
-    public HandOver previewHandOver(String group, String node) {
-        return context.preview(HAND_OVER, () -> HandOver.of(current(group), node));
+    @Endpoint(
+            route = "GET /broker-groups/{name}/hand-over",
+            action = "HAND_OVER",
+            summary = "Previews a handover")
+    public HandOver previewHandOver(String group, @Default("") String to) {
+        return context.preview(HAND_OVER, () -> HandOver.of(current(group), to));
     }
 
     /**
@@ -149,8 +167,13 @@ public final class BrokerGroups {
      * @throws ManagementException INVALID if the node cannot become master; FAILED if the handover
      *     did not complete, in which case the current master continues
      */
-    public BrokerGroup handOver(String group, String node) {
-        return handOver(group, node, Election.Cause.OPERATOR);
+    @Endpoint(
+            route = "POST /broker-groups/{name}/hand-over",
+            action = "HAND_OVER",
+            summary = "Makes another in-sync replica the master",
+            lenient = true)
+    public BrokerGroup handOver(String group, @Default("") String to) {
+        return handOver(group, to, Election.Cause.OPERATOR);
     }
 
     BrokerGroup handOver(String group, String node, Election.Cause cause) {
@@ -173,7 +196,11 @@ public final class BrokerGroups {
      *
      * @param node the node to elect; empty for the replica with the longest log
      */
-    public UncleanElection previewUncleanElection(String group, String node) {
+    @Endpoint(
+            route = "GET /broker-groups/{name}/unclean-election",
+            action = "ELECT_UNCLEAN",
+            summary = "Previews an unclean election and its maximum message loss")
+    public UncleanElection previewUncleanElection(String group, @Default("") String node) {
         return context.preview(ELECT_UNCLEAN, () -> unclean(group, node));
     }
 
@@ -197,7 +224,12 @@ public final class BrokerGroups {
      * @throws ManagementException INVALID if the election is impossible or unnecessary; FAILED if
      *     it did not complete
      */
-    public BrokerGroup electUnclean(String group, String node) {
+    @Endpoint(
+            route = "POST /broker-groups/{name}/unclean-election",
+            action = "ELECT_UNCLEAN",
+            summary = "Elects a replica that may lack messages; by default the most complete one",
+            lenient = true)
+    public BrokerGroup electUnclean(String group, @Default("") String node) {
         return context.apply(
                 ELECT_UNCLEAN,
                 new Change(group, "", "unclean election" + (node.isEmpty() ? "" : " of " + node)),
@@ -222,12 +254,20 @@ public final class BrokerGroups {
      *
      * @param node the target node; empty to choose the best one
      */
-    public ReplicaChange previewAddReplica(String group, String node) {
+    @Endpoint(
+            route = "GET /broker-groups/{name}/add-replica",
+            action = "ADD_REPLICA",
+            summary = "Previews adding a replica")
+    public ReplicaChange previewAddReplica(String group, @Default("") String node) {
         return context.preview(ADD_REPLICA, () -> adding(reader.read(), group, node));
     }
 
     /** Previews removing a group's replica from a node. */
-    public ReplicaChange previewRemoveReplica(String group, String node) {
+    @Endpoint(
+            route = "GET /broker-groups/{name}/remove-replica",
+            action = "REMOVE_REPLICA",
+            summary = "Previews removing a replica")
+    public ReplicaChange previewRemoveReplica(String group, @Default("") String node) {
         return context.preview(REMOVE_REPLICA, () -> ReplicaChange.removing(current(group), node));
     }
 
@@ -257,7 +297,12 @@ public final class BrokerGroups {
      * @throws ManagementException INVALID if a precondition fails; CONFLICT if the configuration
      *     document was changed concurrently; FAILED on timeout
      */
-    public BrokerGroup addReplica(String group, String node) {
+    @Endpoint(
+            route = "POST /broker-groups/{name}/add-replica",
+            action = "ADD_REPLICA",
+            summary = "Adds a replica on a node",
+            lenient = true)
+    public BrokerGroup addReplica(String group, @Default("") String node) {
         return context.apply(
                 ADD_REPLICA,
                 new Change(group, "", "replica on " + (node.isEmpty() ? "any node" : node)),
@@ -276,7 +321,12 @@ public final class BrokerGroups {
      * @throws ManagementException INVALID if a precondition fails; CONFLICT if the configuration
      *     document was changed concurrently; FAILED on timeout
      */
-    public BrokerGroup removeReplica(String group, String node) {
+    @Endpoint(
+            route = "POST /broker-groups/{name}/remove-replica",
+            action = "REMOVE_REPLICA",
+            summary = "Removes a node's replica; the node sets its data aside",
+            lenient = true)
+    public BrokerGroup removeReplica(String group, @Default("") String node) {
         return context.apply(
                 REMOVE_REPLICA,
                 new Change(group, "replica on " + node, ""),

@@ -1,5 +1,7 @@
 package io.waystation.management.cluster;
 
+import io.waystation.management.Endpoint;
+import io.waystation.management.Default;
 import io.waystation.controller.Configuration;
 import io.waystation.controller.Election;
 import io.waystation.controller.admin.ControllerView;
@@ -69,6 +71,7 @@ public final class Nodes {
     }
 
     /** Returns all nodes, sorted by id. */
+    @Endpoint(route = "GET /nodes", action = "SEE_NODES", summary = "Lists the nodes")
     public List<Node> list() {
         return context.read(
                 SEE_NODES,
@@ -97,6 +100,10 @@ public final class Nodes {
     }
 
     /** Returns the handovers that would rebalance the masters, or none if they are balanced. */
+    @Endpoint(
+            route = "GET /balance",
+            action = "HAND_OVER",
+            summary = "Previews rebalancing the masters")
     public List<HandOver> previewBalance() {
         return MasterBalance.plan(groups.list(), reader.failing());
     }
@@ -159,6 +166,10 @@ public final class Nodes {
      *
      * @throws ManagementException NOT_FOUND if there is no such node
      */
+    @Endpoint(
+            route = "GET /nodes/{name}/drain",
+            action = "DRAIN_NODE",
+            summary = "Previews draining a node")
     public List<HandOver> previewDrain(String node) {
         check(node);
         return context.preview(DRAIN_NODE, () -> Drain.plan(reader.read().groups(), node));
@@ -174,6 +185,11 @@ public final class Nodes {
      * @throws ManagementException NOT_FOUND if there is no such node, INVALID if a group has no
      *     other electable replica, CONFLICT if the configuration document was changed concurrently
      */
+    @Endpoint(
+            route = "POST /nodes/{name}/drain",
+            action = "DRAIN_NODE",
+            summary = "Hands over a node's groups and excludes it from elections",
+            lenient = true)
     public List<HandOver> drain(String node) {
         check(node);
         return context.apply(
@@ -211,6 +227,10 @@ public final class Nodes {
      * @throws ManagementException NOT_FOUND if there is no such node, FAILED if the cluster's state
      *     is currently unavailable
      */
+    @Endpoint(
+            route = "GET /nodes/{name}/restart",
+            action = "RESTART_NODE",
+            summary = "Previews the effect of a restart on each broker group")
     public List<RestartEffect> previewRestart(String node) {
         check(node);
         return context.preview(RESTART_NODE, () -> RestartEffect.of(reader.read(), node));
@@ -227,7 +247,12 @@ public final class Nodes {
     }
 
     /** Like {@link #restart(String)}; with {@code now}, the node does not wait for its clients. */
-    public void restart(String node, boolean now) {
+    @Endpoint(
+            route = "POST /nodes/{name}/restart",
+            action = "RESTART_NODE",
+            summary = "Starts a restart; the node's 'startedMs' changes when it is back",
+            lenient = true)
+    public void restart(String node, @Default("false") boolean now) {
         check(node);
         context.change(
                 RESTART_NODE,

@@ -1,5 +1,6 @@
 package io.waystation.management.cluster;
 
+import io.waystation.management.Endpoint;
 import io.waystation.controller.Configuration;
 import io.waystation.controller.admin.ControllerView;
 import io.waystation.management.Action;
@@ -46,6 +47,10 @@ public final class Zones {
     /**
      * Returns the zones that have nodes or client networks, as known to this node, sorted by name.
      */
+    @Endpoint(
+            route = "GET /zones",
+            action = "SEE_NODES",
+            summary = "Lists the zones with their nodes and client networks")
     public List<Zone> list() {
         List<Node> nodes = members.list();
         Map<String, List<String>> zones = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
@@ -69,13 +74,17 @@ public final class Zones {
     /**
      * Previews assigning client networks to a zone.
      *
-     * @param desired the networks, as {@code address/bits}; they are removed from the zones that
+     * @param networks the networks, as {@code address/bits}; they are removed from the zones that
      *     have them now
      * @return the new networks of each zone that would change
      * @throws ManagementException INVALID if a network is malformed
      */
-    public Map<String, List<String>> previewNetworks(String zone, List<String> desired) {
-        return context.preview(CHANGE_NETWORKS, () -> changes(configuration.view(), zone, desired));
+    @Endpoint(
+            route = "GET /zones/{name}/networks",
+            action = "CHANGE_NETWORKS",
+            summary = "Previews assigning client networks to a zone")
+    public Map<String, List<String>> previewNetworks(String zone, List<String> networks) {
+        return context.preview(CHANGE_NETWORKS, () -> changes(configuration.view(), zone, networks));
     }
 
     /**

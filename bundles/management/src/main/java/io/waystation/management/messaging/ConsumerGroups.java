@@ -43,6 +43,7 @@ public final class ConsumerGroups {
     }
 
     /** Returns all consumer groups, sorted by name. */
+    @Endpoint(route = "GET /groups", action = "SEE_GROUPS", summary = "Lists the consumer groups")
     public List<ConsumerGroup> list() {
         return context.list(SEE_GROUPS, group -> Resource.group(group.name()), cluster::groups);
     }
@@ -62,6 +63,10 @@ public final class ConsumerGroups {
     }
 
     /** Returns the group's offsets in each queue, ordered by topic. */
+    @Endpoint(
+            route = "GET /groups/{name}",
+            action = "SEE_GROUPS",
+            summary = "Lists a group's offset in each queue")
     public List<QueueProgress> progress(String group) {
         return context.on(Resource.group(group))
                 .read(
@@ -200,6 +205,10 @@ public final class ConsumerGroups {
     }
 
     /** Deletes a group with its offsets. */
+    @Endpoint(
+            route = "DELETE /groups/{name}",
+            action = "DELETE_GROUP",
+            summary = "Deletes a consumer group and its offsets")
     public void delete(String group) {
         context.on(Resource.group(group))
                 .change(
@@ -254,6 +263,10 @@ public final class ConsumerGroups {
      * @throws ManagementException CONFLICT if members are connected, or if the group's offsets have
      *     changed since the preview
      */
+    @Endpoint(
+            route = "POST /groups/{name}/reset",
+            action = "RESET_OFFSETS",
+            summary = "Applies the moves that the preview returned")
     public void reset(String group, List<OffsetMove> moves) {
         context.on(Resource.group(group))
                 .change(

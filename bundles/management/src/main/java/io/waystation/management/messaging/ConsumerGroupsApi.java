@@ -14,19 +14,6 @@ import java.util.Objects;
 /** The HTTP routes for consumer groups. */
 public record ConsumerGroupsApi(ConsumerGroups groups) {
 
-    @Endpoint(route = "GET /groups", action = "SEE_GROUPS", summary = "Lists the consumer groups")
-    List<ConsumerGroup> list() {
-        return groups.list();
-    }
-
-    @Endpoint(
-            route = "GET /groups/{name}",
-            action = "SEE_GROUPS",
-            summary = "Lists a group's offset in each queue")
-    List<QueueProgress> progress(String name) {
-        return groups.progress(name);
-    }
-
     @Endpoint(route = "POST /groups", action = "CREATE_GROUP", summary = "Creates a consumer group")
     void create(
             String name,
@@ -56,14 +43,6 @@ public record ConsumerGroupsApi(ConsumerGroups groups) {
     }
 
     @Endpoint(
-            route = "DELETE /groups/{name}",
-            action = "DELETE_GROUP",
-            summary = "Deletes a consumer group and its offsets")
-    void delete(String name) {
-        groups.delete(name);
-    }
-
-    @Endpoint(
             route = "GET /groups/{name}/reset",
             action = "RESET_OFFSETS",
             summary = "Previews an offset reset")
@@ -77,13 +56,5 @@ public record ConsumerGroupsApi(ConsumerGroups groups) {
                     .at("timeMs");
         }
         return groups.previewReset(name, topic, new ResetTarget(to, timeMs == null ? 0 : timeMs));
-    }
-
-    @Endpoint(
-            route = "POST /groups/{name}/reset",
-            action = "RESET_OFFSETS",
-            summary = "Applies the moves that the preview returned")
-    void reset(String name, List<OffsetMove> moves) {
-        groups.reset(name, moves);
     }
 }

@@ -1,5 +1,6 @@
 package io.waystation.management.messaging;
 
+import io.waystation.management.Endpoint;
 import io.waystation.client.Message;
 import io.waystation.client.Producer;
 import io.waystation.client.ReceivedMessage;
@@ -37,11 +38,19 @@ public final class Messages {
      * Returns the messages with a producer-assigned id. There are several if the message was sent
      * more than once.
      */
+    @Endpoint(
+            route = "GET /messages/{name}/{id}",
+            action = "SEE_MESSAGES",
+            summary = "Lists the stored copies of a message")
     public List<FoundMessage> byId(String topic, String id) {
         return found(topic, "id=" + id, () -> cluster.admin().messagesById(topic, id));
     }
 
     /** Returns the newest messages with the given key. */
+    @Endpoint(
+            route = "GET /messages/{name}",
+            action = "SEE_MESSAGES",
+            summary = "Lists the newest messages that have a key")
     public List<FoundMessage> byKey(String topic, String key) {
         return found(
                 topic, "key=" + key, () -> cluster.admin().messagesByKey(topic, key, FOUND_MAX));

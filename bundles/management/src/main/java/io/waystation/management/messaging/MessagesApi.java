@@ -20,22 +20,6 @@ public record MessagesApi(Messages messages) {
     record Accepted(String id, List<String> ignoredFields) {}
 
     @Endpoint(
-            route = "GET /messages/{name}",
-            action = "SEE_MESSAGES",
-            summary = "Lists the newest messages that have a key")
-    List<FoundMessage> byKey(String name, String key) {
-        return messages.byKey(name, key);
-    }
-
-    @Endpoint(
-            route = "GET /messages/{name}/{id}",
-            action = "SEE_MESSAGES",
-            summary = "Lists the stored copies of a message")
-    List<FoundMessage> byId(String name, String id) {
-        return messages.byId(name, id);
-    }
-
-    @Endpoint(
             route = "POST /messages/{name}",
             action = "SEND_MESSAGE",
             summary = "Sends a message",

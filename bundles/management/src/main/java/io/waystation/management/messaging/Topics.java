@@ -1,5 +1,6 @@
 package io.waystation.management.messaging;
 
+import io.waystation.management.Default;
 import io.waystation.client.Admin;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
@@ -55,15 +56,19 @@ public final class Topics {
     /**
      * Returns the topics, sorted by name.
      *
-     * @param all whether to include system, retry and dead-letter topics
+     * @param system whether to include system, retry and dead-letter topics
      */
-    public List<Topic> list(boolean all) {
+    @Endpoint(
+            route = "GET /topics",
+            action = "SEE_TOPICS",
+            summary = "Lists the topics; 'system' adds system, retry and dead-letter topics")
+    public List<Topic> list(@Default("false") boolean system) {
         return context.list(
                 SEE_TOPICS,
                 topic -> Resource.topic(topic.name()),
                 () ->
                         cluster.topics().stream()
-                                .filter(topic -> all || Topic.isUserTopic(topic.name()))
+                                .filter(topic -> system || Topic.isUserTopic(topic.name()))
                                 .toList());
     }
 
@@ -86,6 +91,10 @@ public final class Topics {
     }
 
     /** Returns the share of each local-first topic's traffic that stayed in the clients' zone. */
+    @Endpoint(
+            route = "GET /zone-traffic",
+            action = "SEE_TOPICS",
+            summary = "Returns the last hour's traffic of local-first topics by zone")
     public List<ZoneTraffic> zoneTraffic() {
         return context.read(
                 SEE_TOPICS,
@@ -237,7 +246,12 @@ public final class Topics {
      *
      * @return the updated topic
      */
-    public Topic localFirst(String name, boolean isOn) {
+    @Endpoint(
+            route = "POST /topics/{name}/local-first",
+            action = "CHANGE_LOCAL_FIRST",
+            summary = "Sets whether clients prefer their own zone for a topic",
+            lenient = true)
+    public Topic localFirst(String name, boolean on) {
         Topic seen = find(name).orElseThrow(() -> Rejection.UNKNOWN_TOPIC.exception(name));
         Topic desired =
                 new Topic(
@@ -247,13 +261,18 @@ public final class Topics {
                         seen.readable(),
                         seen.writable(),
                         seen.ordered(),
-                        isOn,
+                        on,
                         seen.duplicateWindowSeconds());
         change(CHANGE_LOCAL_FIRST, seen, desired);
         return desired;
     }
 
     /** Deletes a topic with its messages. */
+    @Endpoint(
+            route = "DELETE /topics/{name}",
+            action = "DELETE_TOPIC",
+            summary = "Deletes a topic and its messages",
+            lenient = true)
     public void delete(String name) {
         context.on(Resource.topic(name))
                 .change(
@@ -273,7 +292,12 @@ public final class Topics {
      * @param groups the target groups; empty for all except the weaker ones that lack the topic
      * @throws ManagementException NOT_FOUND if the topic or a group does not exist
      */
-    public List<TopicMove> previewSpread(String name, Set<String> groups) {
+    @Endpoint(
+            route = "GET /topics/{name}/spread",
+            action = "SEE_TOPICS",
+            summary =
+                    "Previews assigning a topic to broker groups (default: all except weaker ones)")
+    public List<TopicMove> previewSpread(String name, @Default("") Set<String> groups) {
         return context.on(Resource.topic(name)).read(SEE_TOPICS, () -> spread(groups).plan(name));
     }
 
@@ -281,7 +305,13 @@ public final class Topics {
      * Previews assigning all user topics to the given broker groups, without checking for
      * unconsumed messages.
      */
-    public List<TopicMove> previewSpread(Set<String> groups) {
+    @Endpoint(
+            route = "GET /spread",
+            action = "SEE_TOPICS",
+            summary =
+                    "Previews assigning all topics to broker groups (default: all except weaker"
+                            + " ones)")
+    public List<TopicMove> previewSpread(@Default("") Set<String> groups) {
         return context.read(SEE_TOPICS, () -> spread(groups).plan(Topic::isUserTopic));
     }
 
@@ -293,7 +323,12 @@ public final class Topics {
      * @return the moves, as in {@link #previewSpread(String, Set)}; the {@code obstacle} of a
      *     pending removal gives the reason
      */
-    public List<TopicMove> spread(String name, Set<String> groups) {
+    @Endpoint(
+            route = "POST /topics/{name}/spread",
+            action = "CHANGE_TOPIC",
+            summary = "Assigns a topic to broker groups, and removes it elsewhere once consumed",
+            lenient = true)
+    public List<TopicMove> spread(String name, @Default("") Set<String> groups) {
         String to = groups.isEmpty() ? "all" : String.join("+", new TreeSet<>(groups));
         return context.on(Resource.topic(name))
                 .apply(

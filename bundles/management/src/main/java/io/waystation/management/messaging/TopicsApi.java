@@ -16,14 +16,6 @@ import java.util.Set;
 /** The HTTP routes for topics. */
 public record TopicsApi(Topics topics) {
 
-    @Endpoint(
-            route = "GET /topics",
-            action = "SEE_TOPICS",
-            summary = "Lists the topics; 'system' adds system, retry and dead-letter topics")
-    List<Topic> list(@Default("false") boolean system) {
-        return topics.list(system);
-    }
-
     @Endpoint(route = "GET /topics/{name}", action = "SEE_TOPICS", summary = "Returns a topic")
     Topic get(String name) {
         return topics.find(name).orElseThrow(() -> Rejection.UNKNOWN_TOPIC.exception(name));
@@ -90,59 +82,5 @@ public record TopicsApi(Topics topics) {
                                 duplicateWindowSeconds, seen.duplicateWindowSeconds()));
         topics.change(seen, wanted);
         return wanted;
-    }
-
-    @Endpoint(
-            route = "DELETE /topics/{name}",
-            action = "DELETE_TOPIC",
-            summary = "Deletes a topic and its messages",
-            lenient = true)
-    void delete(String name) {
-        topics.delete(name);
-    }
-
-    @Endpoint(
-            route = "POST /topics/{name}/local-first",
-            action = "CHANGE_LOCAL_FIRST",
-            summary = "Sets whether clients prefer their own zone for a topic",
-            lenient = true)
-    Topic localFirst(String name, boolean on) {
-        return topics.localFirst(name, on);
-    }
-
-    @Endpoint(
-            route = "GET /zone-traffic",
-            action = "SEE_TOPICS",
-            summary = "Returns the last hour's traffic of local-first topics by zone")
-    List<ZoneTraffic> zoneTraffic() {
-        return topics.zoneTraffic();
-    }
-
-    @Endpoint(
-            route = "GET /spread",
-            action = "SEE_TOPICS",
-            summary =
-                    "Previews assigning all topics to broker groups (default: all except weaker"
-                            + " ones)")
-    List<TopicMove> previewSpreadAll(@Default("") Set<String> groups) {
-        return topics.previewSpread(groups);
-    }
-
-    @Endpoint(
-            route = "GET /topics/{name}/spread",
-            action = "SEE_TOPICS",
-            summary =
-                    "Previews assigning a topic to broker groups (default: all except weaker ones)")
-    List<TopicMove> previewSpread(String name, @Default("") Set<String> groups) {
-        return topics.previewSpread(name, groups);
-    }
-
-    @Endpoint(
-            route = "POST /topics/{name}/spread",
-            action = "CHANGE_TOPIC",
-            summary = "Assigns a topic to broker groups, and removes it elsewhere once consumed",
-            lenient = true)
-    List<TopicMove> spread(String name, @Default("") Set<String> groups) {
-        return topics.spread(name, groups);
     }
 }

@@ -1,5 +1,7 @@
 package io.waystation.management.service;
 
+import io.waystation.spi.site.DisasterRecovery;
+import io.waystation.spi.site.SiteConfigurations;
 import io.waystation.controller.KeyValues;
 import io.waystation.management.Change;
 import io.waystation.management.ManagementException;
@@ -32,7 +34,6 @@ import io.waystation.spi.store.RestoredGroup;
 import io.waystation.spi.text.Text;
 import io.waystation.spi.transport.NodeTransport;
 
-import org.osgi.framework.BundleContext;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -76,7 +77,7 @@ final class ClusterBackupFeature implements ManagementFeature {
         LocalNode self = node.get(LocalNode.class);
         KeyValueCache store = node.get(KeyValueCache.class);
         GroupReader reader = node.get(GroupReader.class);
-        LocalBroker broker = new LocalBroker(node.get(BundleContext.class));
+        LocalBroker broker = node.get(LocalBroker.class);
         return new BackupNode(
                 node.get(NodeTransport.class),
                 node.get(NodeCalls.class),
@@ -93,7 +94,7 @@ final class ClusterBackupFeature implements ManagementFeature {
                         Files.exists(self.data().resolve(BackupSettings.PENDING))
                                 || Files.exists(self.data().resolve(RestoredGroup.PENDING)),
                 RestoreAgent::isStaging,
-                new OutdatedMirrors(node.get(BundleContext.class))::contains,
+                new OutdatedMirrors(node.get(SiteConfigurations.class), node.dynamic(DisasterRecovery.class))::contains,
                 run -> auditBackup(node.get(ActionGuard.class), run),
                 node.get(InstantSource.class));
     }

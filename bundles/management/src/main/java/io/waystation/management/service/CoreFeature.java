@@ -1,5 +1,16 @@
 package io.waystation.management.service;
 
+import io.waystation.management.core.state.LocalBroker;
+import io.waystation.management.core.state.LocalSettings;
+import io.waystation.management.core.connect.MirrorReplicas;
+import io.waystation.spi.site.DisasterRecovery;
+import io.waystation.management.core.connect.FailingReplicas;
+import io.waystation.spi.health.ClientPortHealth;
+import io.waystation.management.core.state.LocalConsole;
+import io.waystation.management.core.connect.StatusRelay;
+import io.waystation.management.cluster.plugin.InstalledStrategies;
+import io.waystation.spi.health.DiskHealth;
+import io.waystation.spi.site.SiteConfigurations;
 import io.waystation.management.ActionContext;
 import io.waystation.management.core.audit.AuditLog;
 import io.waystation.management.core.audit.AuditStore;
@@ -48,7 +59,11 @@ final class CoreFeature implements ManagementFeature {
         InstantSource clock = node.add(InstantSource.class, InstantSource.system());
         node.add(ClusterFeatures.class, transport.features());
         node.add(NodeTls.class, transport.tls());
-        node.add(new Controller(container));
+        Controller controller = node.add(new Controller(container));
+node.add(new LocalSettings(container));
+node.add(new LocalBroker(container));
+node.add(new LocalConsole(container));
+node.add(new InstalledStrategies(container));
         KeyValueCache store = node.add(node.get(NodeMetadata.class).store());
         AuditStore audit = node.add(synchronizeConsoles(node).audit());
         Accounts accounts = node.add(new Accounts(store, new Passwords(Passwords.ROUNDS), clock));
@@ -81,7 +96,7 @@ final class CoreFeature implements ManagementFeature {
                                 transport.tls(),
                                 access.certificates()));
         node.onStop(cluster::close);
-        node.add(new GroupReader(cluster, container));
+        node.add(new GroupReader(cluster, controller, node.dynamic(StatusRelay.class), new MirrorReplicas(node.get(SiteConfigurations.class), node.dynamic(DisasterRecovery.class)), FailingReplicas.reportedBy(node.dynamic(DiskHealth.class), node.dynamic(ClientPortHealth.class))));
     }
 
     private static ConsoleSynchronizer synchronizeConsoles(NodeServices node) {

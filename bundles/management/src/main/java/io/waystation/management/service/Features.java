@@ -2,7 +2,6 @@ package io.waystation.management.service;
 
 import io.waystation.controller.KeyValues;
 import io.waystation.management.cluster.BrokerGroups;
-import io.waystation.management.cluster.BrokerGroupsApi;
 import io.waystation.management.cluster.Nodes;
 import io.waystation.management.cluster.NodesApi;
 import io.waystation.management.cluster.Voters;
@@ -88,7 +87,7 @@ public final class Features {
                     new PluginFeature(),
                     new JmsFeature(),
                     ManagementFeature.of(LoadBalancer.class),
-                    ManagementFeature.of(BrokerGroups.class, BrokerGroupsApi.class, Voters.class),
+                    ManagementFeature.of(BrokerGroups.class, Voters.class),
                     ManagementFeature.of(Nodes.class, Zones.class, NodesApi.class),
                     ManagementFeature.of(
                             NodeSetup.class,

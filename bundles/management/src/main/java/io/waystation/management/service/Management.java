@@ -1,5 +1,7 @@
 package io.waystation.management.service;
 
+import io.waystation.management.lifecycle.setup.NodeSetup;
+import io.waystation.management.cluster.Nodes;
 import io.waystation.management.Change;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
@@ -257,7 +259,7 @@ public final class Management {
     public NodeJoin join(String code, String from) {
         requireSetupCode(code, NodeJoin.USER, from);
         Operator operator = delegate(NodeJoin.USER, Role.ADMINISTRATOR, from);
-        return new NodeJoin(operator.setup(), () -> operator.nodes().restart(nodeId()));
+        return new NodeJoin(operator.feature(NodeSetup.class), () -> operator.feature(Nodes.class).restart(nodeId()));
     }
 
     private void requireSetupCode(String code, String name, String from) {

@@ -1,5 +1,6 @@
 package io.waystation.management.service;
 
+import io.waystation.management.Dynamic;
 import io.waystation.management.core.feature.NodeServices;
 import io.waystation.management.core.state.Controller;
 import io.waystation.management.core.state.KeyValueCache;
@@ -109,17 +110,7 @@ public final class PairedSite {
     }
 
     private List<DisasterRecovery.LinkState> links() {
-        ServiceReference<DisasterRecovery> found =
-                context.getServiceReference(DisasterRecovery.class);
-        DisasterRecovery link = found == null ? null : context.getService(found);
-        if (link == null) {
-            return List.of();
-        }
-        try {
-            return link.lastStatus();
-        } finally {
-            context.ungetService(found);
-        }
+        return Dynamic.in(context, DisasterRecovery.class).find().map(DisasterRecovery::lastStatus).orElse(List.of());
     }
 
     @Deactivate

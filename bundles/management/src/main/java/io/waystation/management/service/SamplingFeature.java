@@ -1,5 +1,6 @@
 package io.waystation.management.service;
 
+import io.waystation.management.cluster.Nodes;
 import io.waystation.management.cluster.RestartCoordinator;
 import io.waystation.management.cluster.plugin.PluginExtensions;
 import io.waystation.management.core.auth.SessionRegistry;
@@ -111,7 +112,7 @@ final class SamplingFeature implements ManagementFeature {
                 new Operator(
                         node.get(SessionRegistry.class).beginLocal(Management.AUTOMATIC), node);
         try {
-            operator.nodes()
+            operator.feature(Nodes.class)
                     .balanceAutomatically(
                             planned -> {
                                 if (!planned.isPossible()) {

@@ -1,5 +1,10 @@
 package io.waystation.management.service;
 
+import io.waystation.management.lifecycle.topology.GroupLifecycle;
+import io.waystation.management.Dynamic;
+import io.waystation.management.core.state.LocalSettings;
+import io.waystation.spi.site.SiteGroups;
+import io.waystation.management.core.state.LocalConsole;
 import io.waystation.management.ManagementException;
 import io.waystation.management.core.auth.Session;
 import io.waystation.management.core.auth.SessionRegistry;
@@ -78,10 +83,9 @@ public final class SiteService implements SiteMessageHandler {
         LocalSite.serve(
                 calls,
                 configurations,
-                topology.self().endpoints().host() + ":" + settings.dr_port(),
-                context);
-        SiteComparison.serve(calls, context, transport.tls().admin());
-        FormerCopies.serve(calls, context);
+                topology.self().endpoints().host() + ":" + settings.dr_port(), new LocalConsole(context));
+        SiteComparison.serve(calls, new LocalSettings(context), transport.tls().admin());
+        FormerCopies.serve(calls, Dynamic.in(context, SiteGroups.class));
         subscription =
                 configurations.subscribe(
                         "the changes of the sites",
@@ -142,7 +146,7 @@ public final class SiteService implements SiteMessageHandler {
     private static void createGroup(NodeServices node, String group) {
         Session session = node.get(SessionRegistry.class).beginLocal("automatic");
         try {
-            new Operator(session, node).groupLifecycle().createCopy(group);
+            new Operator(session, node).feature(GroupLifecycle.class).createCopy(group);
         } finally {
             node.get(SessionRegistry.class).end(session);
         }

@@ -1,5 +1,6 @@
 package io.waystation.management.service;
 
+import io.waystation.management.cluster.rules.NodeRules;
 import io.waystation.management.core.feature.LocalNode;
 import io.waystation.management.core.feature.ManagementFeature;
 import io.waystation.management.core.feature.NodeServices;
@@ -14,7 +15,6 @@ import io.waystation.spi.site.SiteConfigurations;
 import io.waystation.spi.topology.ClusterTopology;
 import io.waystation.spi.transport.NodeTransport;
 
-import org.osgi.framework.BundleContext;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -39,8 +39,7 @@ final class TransferFeature implements ManagementFeature {
                         node.get(ClusterTopology.class),
                         node.get(SiteConfigurations.class),
                         node.get(NodeCalls.class),
-                        new LocalSettings(node.get(BundleContext.class)),
-                        data);
+                        node.get(LocalSettings.class), node.dynamic(NodeRules.class), data);
         SettingsBackup backup =
                 node.add(
                         new SettingsBackup(

@@ -14,7 +14,6 @@ import io.waystation.spi.GroupName;
 import io.waystation.spi.text.Text;
 import io.waystation.wire.message.Names;
 
-import org.osgi.framework.BundleContext;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +27,7 @@ import java.util.stream.Collectors;
  * a group with messages cannot be renamed. Blocks.
  */
 public record GroupRename(
-        Cluster cluster, GroupLifecycle groups, NodeLifecycle nodes, BundleContext container) {
+        Cluster cluster, GroupLifecycle groups, NodeLifecycle nodes, LocalSettings settings) {
     private static final long UNREGISTER_NS = TimeUnit.SECONDS.toNanos(15);
 
     /**
@@ -46,7 +45,7 @@ public record GroupRename(
                     .because("MIGRATION_SAME_NAME", "Choose a name that RocketMQ does not use")
                     .at("name");
         }
-        LocalSettings settings = new LocalSettings(container);
+        
         TopologyReport topology = nodes.topologyOrNone();
         Optional<TopologyReport.GroupEntry> managed = topology.group(group);
         if (managed.isEmpty()

@@ -1,5 +1,11 @@
 package io.waystation.simulation.architecture;
 
+import io.waystation.management.core.feature.ManagementFeature;
+import io.waystation.management.core.feature.UserServices;
+import io.waystation.management.Dynamic;
+import org.osgi.framework.BundleContext;
+import io.waystation.management.core.feature.NodeServices;
+import com.tngtech.archunit.base.DescribedPredicate;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.methods;
@@ -267,6 +273,29 @@ class LayersTest {
                                                 > domainOf(use.getOriginClass()))
                         .map(Dependency::getDescription)
                         .toList());
+    }
+
+    /**
+     * Features get their services through their constructors. Only the wiring, the adapters of the
+     * core and the code whose subject is bundles use the container.
+     */
+    @ArchTest
+    static final ArchRule featuresLookNothingUp =
+            noClasses()
+                    .that()
+                    .resideInAnyPackage("io.waystation.management..", "io.waystation.migration..", "io.waystation.bridge..")
+                    .and()
+                    .resideOutsideOfPackages("..management.core.feature", "..management.core.state", "..management.cluster.plugin..", "..management.service")
+                    .and(DescribedPredicate.describe("wire nothing", type -> !isWiring(type)))
+                    .should()
+                    .dependOnClassesThat()
+                    .belongToAnyOf(BundleContext.class, NodeServices.class, UserServices.class);
+
+    private static boolean isWiring(JavaClass type) {
+        return type.isAnnotatedWith("org.osgi.service.component.annotations.Component")
+                || type.isAssignableTo(ManagementFeature.class)
+                || type.isEquivalentTo(Dynamic.class)
+                || type.getEnclosingClass().filter(LayersTest::isWiring).isPresent();
     }
 
     /** Returns the index of a class's domain; -1 for the root package and for other modules. */

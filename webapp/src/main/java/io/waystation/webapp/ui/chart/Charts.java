@@ -1,5 +1,6 @@
 package io.waystation.webapp.ui.chart;
 
+import io.waystation.management.monitoring.metrics.History;
 import com.vaadin.flow.component.html.Div;
 import com.vaadin.flow.component.select.Select;
 
@@ -67,12 +68,12 @@ public final class Charts extends Div {
         boolean isCurrent =
                 last != null
                         && last.period == requested
-                        && last.timeline.toMs() == operator.history().endMs(requested);
+                        && last.timeline.toMs() == operator.feature(History.class).endMs(requested);
         if (isCurrent) {
             return new Data(requested, Objects.requireNonNull(last).timeline, marks.latest());
         }
         marks.refresh(operator);
-        Timeline timeline = operator.history().read(requested);
+        Timeline timeline = operator.feature(History.class).read(requested);
         return new Data(requested, timeline, marks.latest());
     }
 

@@ -1,5 +1,6 @@
 package io.waystation.webapp.ui.chart;
 
+import io.waystation.management.cluster.BrokerGroups;
 import com.vaadin.flow.component.Component;
 
 import io.waystation.management.ManagementException;
@@ -60,7 +61,7 @@ final class Marks {
     private void read(Operator operator) {
         try {
             latest =
-                    operator.brokerGroups().masterChanges().stream()
+                    operator.feature(BrokerGroups.class).masterChanges().stream()
                             .filter(each -> each.isFailover() || !each.change().before().isEmpty())
                             .toList();
         } catch (ManagementException e) {

@@ -1,5 +1,6 @@
 package io.waystation.webapp.ui.cluster;
 
+import io.waystation.management.cluster.BrokerGroups;
 import com.vaadin.flow.component.html.Span;
 import com.vaadin.flow.router.Route;
 
@@ -48,12 +49,12 @@ public final class BrokerGroupView extends DetailView<BrokerGroupView.Data> {
     @Override
     public Data fetch(Operator operator) {
         BrokerGroup group =
-                operator.brokerGroups().list().stream()
+                operator.feature(BrokerGroups.class).list().stream()
                         .filter(each -> each.name().equals(name()))
                         .findFirst()
                         .orElseThrow(this::notFound);
         return new Data(
-                group, operator.brokerGroups().history(group.name()), charts.load(operator));
+                group, operator.feature(BrokerGroups.class).history(group.name()), charts.load(operator));
     }
 
     @Override

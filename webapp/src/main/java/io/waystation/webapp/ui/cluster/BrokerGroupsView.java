@@ -1,5 +1,7 @@
 package io.waystation.webapp.ui.cluster;
 
+import io.waystation.management.lifecycle.topology.NodeLifecycle;
+import io.waystation.management.lifecycle.setup.NodeSetup;
 import com.vaadin.flow.component.button.ButtonVariant;
 import com.vaadin.flow.component.grid.GridSingleSelectionModel;
 import com.vaadin.flow.component.grid.GridVariant;
@@ -68,7 +70,7 @@ public final class BrokerGroupsView extends LiveView<BrokerGroupsView.Data> {
         configureGroups();
         offerRowActions();
         addToBar(button("storage", () -> Links.open(Links.STORAGE)));
-        if (CurrentUser.operatorOrNull() != null && !operator().setup().isStandalone()) {
+        if (CurrentUser.operatorOrNull() != null && !operator().feature(NodeSetup.class).isStandalone()) {
             addToBar(BalancerDialog.button(this));
             action(
                             GroupLifecycle.CREATE_BROKER_GROUP,
@@ -158,7 +160,7 @@ public final class BrokerGroupsView extends LiveView<BrokerGroupsView.Data> {
     }
 
     private void resume(BrokerGroup group) {
-        operator().groupLifecycle().resume(group.name());
+        operator().feature(GroupLifecycle.class).resume(group.name());
         refresh();
     }
 
@@ -228,17 +230,17 @@ public final class BrokerGroupsView extends LiveView<BrokerGroupsView.Data> {
     @Override
     public Data fetch(Operator operator) {
         String name = selectedName;
-        List<BrokerGroup> all = operator.brokerGroups().list();
+        List<BrokerGroup> all = operator.feature(BrokerGroups.class).list();
         boolean exists = all.stream().anyMatch(group -> group.name().equals(name));
         return new Data(
                 all,
-                operator.nodeLifecycle().topologyOrNone(),
+                operator.feature(NodeLifecycle.class).topologyOrNone(),
                 name,
                 history(operator, exists ? name : ""));
     }
 
     private static List<RoleChange> history(Operator operator, String group) {
-        return group.isEmpty() ? List.of() : operator.brokerGroups().history(group);
+        return group.isEmpty() ? List.of() : operator.feature(BrokerGroups.class).history(group);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.waystation.webapp.ui.cluster;
 
+import io.waystation.management.cluster.Zones;
 import com.vaadin.flow.component.html.Paragraph;
 import com.vaadin.flow.component.textfield.TextField;
 import com.vaadin.flow.data.value.ValueChangeMode;
@@ -36,7 +37,7 @@ record NetworksForm(ConsoleView view, Zone zone) {
                         "button.change-networks",
                         () ->
                                 view.operator()
-                                        .zones()
+                                        .feature(Zones.class)
                                         .changeNetworks(zone.name(), list(networks.getValue())));
     }
 
@@ -47,7 +48,7 @@ record NetworksForm(ConsoleView view, Zone zone) {
     private String preview(String networks) {
         try {
             Map<String, List<String>> changes =
-                    view.operator().zones().previewNetworks(zone.name(), list(networks));
+                    view.operator().feature(Zones.class).previewNetworks(zone.name(), list(networks));
             return changes.isEmpty()
                     ? text("zones.same")
                     : changes.entrySet().stream()

@@ -1,5 +1,6 @@
 package io.waystation.webapp.ui.cluster;
 
+import io.waystation.management.cluster.Nodes;
 import com.vaadin.flow.component.checkbox.Checkbox;
 import com.vaadin.flow.component.html.Div;
 import com.vaadin.flow.component.html.Paragraph;
@@ -32,7 +33,7 @@ record NodeDialogs(ConsoleView view) {
     }
 
     void drain(Node node) {
-        List<HandOver> planned = view.operator().nodes().previewDrain(node.id());
+        List<HandOver> planned = view.operator().feature(Nodes.class).previewDrain(node.id());
         Stream<String> effects =
                 planned.isEmpty()
                         ? Stream.of(view.getTranslation("nodes.drainNothing"))
@@ -46,7 +47,7 @@ record NodeDialogs(ConsoleView view) {
                                 view.inBackground(
                                         () ->
                                                 requireAllHandedOver(
-                                                        operator.nodes().drain(node.id())),
+                                                        operator.feature(Nodes.class).drain(node.id())),
                                         view.getTranslation("nodes.drained", node.id())));
     }
 
@@ -71,7 +72,7 @@ record NodeDialogs(ConsoleView view) {
     }
 
     void balance() {
-        List<HandOver> planned = view.operator().nodes().previewBalance();
+        List<HandOver> planned = view.operator().feature(Nodes.class).previewBalance();
         if (planned.isEmpty()) {
             view.showInfo(view.getTranslation("nodes.balanced"));
             return;
@@ -88,7 +89,7 @@ record NodeDialogs(ConsoleView view) {
                                 view.inBackground(
                                         () -> {
                                             List<HandOver> done = new ArrayList<>();
-                                            operator.nodes().balance(done::add);
+                                            operator.feature(Nodes.class).balance(done::add);
                                             requireAllHandedOver(done);
                                         },
                                         view.getTranslation("nodes.balanced")));
@@ -103,7 +104,7 @@ record NodeDialogs(ConsoleView view) {
                 .open(
                         "button.undrain",
                         () -> {
-                            view.operator().nodes().undrain(node.id());
+                            view.operator().feature(Nodes.class).undrain(node.id());
                             view.showInfo(view.getTranslation("nodes.undrained", node.id()));
                         });
     }
@@ -124,7 +125,7 @@ record NodeDialogs(ConsoleView view) {
      */
     private Stream<String> effects(Node node) {
         try {
-            return view.operator().nodes().previewRestart(node.id()).stream()
+            return view.operator().feature(Nodes.class).previewRestart(node.id()).stream()
                     .map(
                             effect ->
                                     view.getTranslation(
@@ -144,7 +145,7 @@ record NodeDialogs(ConsoleView view) {
         if (node.id().equals(CurrentUser.management().nodeId())) {
             RestartScreen.restartNode(view, "nodes", now);
         } else {
-            view.operator().nodes().restart(node.id(), now);
+            view.operator().feature(Nodes.class).restart(node.id(), now);
             view.showInfo(view.getTranslation("nodes.restarts", node.id()));
         }
     }

@@ -1,5 +1,7 @@
 package io.waystation.webapp.ui.cluster;
 
+import io.waystation.management.cluster.Nodes;
+import io.waystation.management.cluster.BrokerGroups;
 import com.vaadin.flow.component.button.Button;
 import com.vaadin.flow.component.html.Span;
 import com.vaadin.flow.router.Route;
@@ -69,12 +71,12 @@ public final class NodeView extends DetailView<NodeView.Data> {
     @Override
     public Data fetch(Operator operator) {
         Node node =
-                operator.nodes().list().stream()
+                operator.feature(Nodes.class).list().stream()
                         .filter(each -> each.id().equals(name()))
                         .findFirst()
                         .orElseThrow(this::notFound);
         List<Hosted> hosted = new ArrayList<>();
-        for (BrokerGroup group : operator.brokerGroups().list()) {
+        for (BrokerGroup group : operator.feature(BrokerGroups.class).list()) {
             group.replicas().stream()
                     .filter(replica -> replica.node().equals(node.id()))
                     .forEach(replica -> hosted.add(new Hosted(group.name(), replica)));

@@ -1,5 +1,6 @@
 package io.waystation.webapp.ui.cluster;
 
+import io.waystation.management.monitoring.alert.Alarms;
 import com.vaadin.flow.component.UI;
 import com.vaadin.flow.component.grid.Grid;
 import com.vaadin.flow.component.grid.GridVariant;
@@ -67,7 +68,7 @@ public final class NodesView extends LiveView<NodesView.Data> {
         super("nodes.title");
         configureGrid();
         offerRowActions();
-        if (CurrentUser.operatorOrNull() != null && operator().setup().isStandalone()) {
+        if (CurrentUser.operatorOrNull() != null && operator().feature(NodeSetup.class).isStandalone()) {
             action(
                     NodeSetup.SET_UP_NODE,
                     "set-up",
@@ -164,7 +165,7 @@ public final class NodesView extends LiveView<NodesView.Data> {
     }
 
     private void cancelDecommission(Node node) {
-        operator().nodeLifecycle().cancelDecommission(node.id());
+        operator().feature(NodeLifecycle.class).cancelDecommission(node.id());
         refresh();
     }
 
@@ -206,17 +207,17 @@ public final class NodesView extends LiveView<NodesView.Data> {
 
     @Override
     public Data fetch(Operator operator) {
-        TopologyReport report = operator.nodeLifecycle().topologyOrNone();
+        TopologyReport report = operator.feature(NodeLifecycle.class).topologyOrNone();
         // A decommissioned node that still runs lists itself, although it is no longer a member.
         List<Node> members =
-                operator.nodes().list().stream()
+                operator.feature(Nodes.class).list().stream()
                         .filter(node -> !report.removedNodes().contains(node.id()))
                         .toList();
         return new Data(
                 members,
-                operator.brokerGroups().list(),
+                operator.feature(BrokerGroups.class).list(),
                 report,
-                operator.alarms().list(),
+                operator.feature(Alarms.class).list(),
                 operator.feature(ExternalNameServers.class).find());
     }
 

@@ -24,7 +24,7 @@ record PluginForms(ConsoleView view) {
 
     /** Shows the details of an uploaded jar and asks for confirmation before installing it. */
     void install(byte[] jar) {
-        ClusterPlugins cluster = view.operator().clusterPlugins();
+        ClusterPlugins cluster = view.operator().feature(ClusterPlugins.class);
         RolloutPlan plan = cluster.previewInstall(jar);
         PluginFile file = plan.file();
         Paragraph sum = new Paragraph("SHA-256 " + file.sha256());
@@ -48,7 +48,7 @@ record PluginForms(ConsoleView view) {
                         "button.install",
                         () -> {
                             if (isLocal.getValue()) {
-                                view.operator().plugins().install(jar);
+                                view.operator().feature(Plugins.class).install(jar);
                                 view.showInfo(
                                         view.getTranslation("plugins.installed", cluster.node()));
                             } else {
@@ -83,12 +83,12 @@ record PluginForms(ConsoleView view) {
     }
 
     void start(Entry plugin) {
-        ClusterPlugins cluster = view.operator().clusterPlugins();
+        ClusterPlugins cluster = view.operator().feature(ClusterPlugins.class);
         view.inBackground(() -> cluster.start(plugin.name(), plugin.notRunningOn()), view::refresh);
     }
 
     void stop(Entry plugin) {
-        ClusterPlugins cluster = view.operator().clusterPlugins();
+        ClusterPlugins cluster = view.operator().feature(ClusterPlugins.class);
         CheckboxGroup<String> nodes = new CheckboxGroup<>(view.getTranslation("plugins.stopOn"));
         nodes.setId("nodes");
         nodes.setItems(plugin.runningOn());
@@ -108,7 +108,7 @@ record PluginForms(ConsoleView view) {
     }
 
     void remove(Entry plugin) {
-        Plugins local = view.operator().plugins();
+        Plugins local = view.operator().feature(Plugins.class);
         boolean isOptional = plugin.source() == Source.OPTIONAL;
         Paragraph effect = text(isOptional ? "plugins.removeOptionalHelp" : "plugins.removeHelp");
         Paragraph localEffect = text("plugins.removeHereHelp");
@@ -122,7 +122,7 @@ record PluginForms(ConsoleView view) {
                             if (isLocal.getValue()) {
                                 local.remove(local.find(plugin.name()));
                             } else {
-                                view.operator().clusterPlugins().remove(plugin.name());
+                                view.operator().feature(ClusterPlugins.class).remove(plugin.name());
                             }
                         });
     }
@@ -132,7 +132,7 @@ record PluginForms(ConsoleView view) {
         Checkbox box =
                 new Checkbox(
                         view.getTranslation(
-                                "plugins.onlyThisNode", view.operator().clusterPlugins().node()));
+                                "plugins.onlyThisNode", view.operator().feature(ClusterPlugins.class).node()));
         box.setId("only-this-node");
         onThisNode.setVisible(false);
         box.addValueChangeListener(

@@ -1,5 +1,6 @@
 package io.waystation.webapp.ui.cluster;
 
+import io.waystation.management.cluster.plugin.rollout.ClusterPlugins;
 import com.vaadin.flow.component.button.Button;
 import com.vaadin.flow.component.html.H3;
 import com.vaadin.flow.component.html.Paragraph;
@@ -122,7 +123,7 @@ public final class PluginsView extends LiveView<PluginsView.Data> {
     }
 
     private void confirmRun(Offer offer, Map<String, String> arguments) {
-        PluginActions service = operator().pluginActions();
+        PluginActions service = operator().feature(PluginActions.class);
         confirm(
                 offer.name(),
                 service.run(offer.plugin(), offer.name(), arguments, true).result(),
@@ -136,20 +137,20 @@ public final class PluginsView extends LiveView<PluginsView.Data> {
     public Data fetch(Operator operator) {
         List<Offer> offers =
                 operator.may(PluginActions.RUN_PLUGIN_ACTION)
-                        ? operator.pluginActions().list().stream()
+                        ? operator.feature(PluginActions.class).list().stream()
                                 .filter(offer -> operator.has(offer.role()))
                                 .toList()
                         : List.of();
         return new Data(
-                operator.clusterPlugins().node(),
-                operator.clusterPlugins().overview(),
+                operator.feature(ClusterPlugins.class).node(),
+                operator.feature(ClusterPlugins.class).overview(),
                 operator.feature(OptionalPlugins.class).list().stream()
                         .filter(plugin -> !plugin.installed())
                         .map(OptionalPluginStatus::name)
                         .toList(),
                 offers,
-                operator.plugins().panels(),
-                operator.plugins().ports());
+                operator.feature(Plugins.class).panels(),
+                operator.feature(Plugins.class).ports());
     }
 
     /** Redraws only the parts that changed, so that a refresh does not replace a clicked button. */

@@ -1,5 +1,7 @@
 package io.waystation.webapp.ui.cluster;
 
+import io.waystation.management.cluster.Nodes;
+import io.waystation.management.cluster.BrokerGroups;
 import com.vaadin.flow.component.html.Paragraph;
 import com.vaadin.flow.component.select.Select;
 
@@ -27,7 +29,7 @@ record ReplicaDialogs(ConsoleView view) {
                 group.name(),
                 "hand-over",
                 others,
-                node -> preview(view.operator().brokerGroups().previewHandOver(group.name(), node)),
+                node -> preview(view.operator().feature(BrokerGroups.class).previewHandOver(group.name(), node)),
                 node -> handOver(group.name(), node));
     }
 
@@ -66,13 +68,13 @@ record ReplicaDialogs(ConsoleView view) {
     private void handOver(String group, String node) {
         Operator operator = view.operator();
         view.inBackground(
-                () -> operator.brokerGroups().handOver(group, node),
+                () -> operator.feature(BrokerGroups.class).handOver(group, node),
                 view.getTranslation("brokerGroups.handedOver", group, node));
     }
 
     /** Opens the unclean election dialog, with the most up-to-date replica listed first. */
     void chooseUncleanMaster(BrokerGroup group) {
-        String best = view.operator().brokerGroups().previewUncleanElection(group.name(), "").to();
+        String best = view.operator().feature(BrokerGroups.class).previewUncleanElection(group.name(), "").to();
         List<String> nodes = new ArrayList<>(group.members());
         if (nodes.remove(best)) {
             nodes.addFirst(best);
@@ -84,7 +86,7 @@ record ReplicaDialogs(ConsoleView view) {
                 node ->
                         preview(
                                 view.operator()
-                                        .brokerGroups()
+                                        .feature(BrokerGroups.class)
                                         .previewUncleanElection(group.name(), node)),
                 node -> electUnclean(group.name(), node));
     }
@@ -103,13 +105,13 @@ record ReplicaDialogs(ConsoleView view) {
     private void electUnclean(String group, String node) {
         Operator operator = view.operator();
         view.inBackground(
-                () -> operator.brokerGroups().electUnclean(group, node),
+                () -> operator.feature(BrokerGroups.class).electUnclean(group, node),
                 view.getTranslation("brokerGroups.elected", group, node));
     }
 
     void chooseNewReplica(BrokerGroup group) {
         List<String> others =
-                view.operator().nodes().list().stream()
+                view.operator().feature(Nodes.class).list().stream()
                         .map(Node::id)
                         .filter(node -> !group.members().contains(node))
                         .toList();
@@ -125,7 +127,7 @@ record ReplicaDialogs(ConsoleView view) {
                         preview(
                                 "brokerGroups.adding",
                                 view.operator()
-                                        .brokerGroups()
+                                        .feature(BrokerGroups.class)
                                         .previewAddReplica(group.name(), node)),
                 node -> addReplica(group.name(), node));
     }
@@ -139,7 +141,7 @@ record ReplicaDialogs(ConsoleView view) {
                         preview(
                                 "brokerGroups.removing",
                                 view.operator()
-                                        .brokerGroups()
+                                        .feature(BrokerGroups.class)
                                         .previewRemoveReplica(group.name(), node)),
                 node -> removeReplica(group.name(), node));
     }
@@ -162,14 +164,14 @@ record ReplicaDialogs(ConsoleView view) {
     private void addReplica(String group, String node) {
         Operator operator = view.operator();
         view.inBackground(
-                () -> operator.brokerGroups().addReplica(group, node),
+                () -> operator.feature(BrokerGroups.class).addReplica(group, node),
                 view.getTranslation("brokerGroups.added", group, node));
     }
 
     private void removeReplica(String group, String node) {
         Operator operator = view.operator();
         view.inBackground(
-                () -> operator.brokerGroups().removeReplica(group, node),
+                () -> operator.feature(BrokerGroups.class).removeReplica(group, node),
                 view.getTranslation("brokerGroups.removed", group, node));
     }
 }

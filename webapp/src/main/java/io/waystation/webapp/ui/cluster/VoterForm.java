@@ -1,5 +1,6 @@
 package io.waystation.webapp.ui.cluster;
 
+import io.waystation.management.cluster.Nodes;
 import com.vaadin.flow.component.checkbox.CheckboxGroup;
 import com.vaadin.flow.component.html.Paragraph;
 
@@ -37,7 +38,7 @@ record VoterForm(
         CheckboxGroup<String> nodes = new CheckboxGroup<>();
         nodes.setId("voters");
         nodes.setItems(
-                operator.nodes().list().stream()
+                operator.feature(Nodes.class).list().stream()
                         .filter(node -> node.voter() == listsVoters)
                         .map(Node::id)
                         .toList());
@@ -52,7 +53,7 @@ record VoterForm(
                                                 text(
                                                         view,
                                                         preview.apply(
-                                                                operator.voters(),
+                                                                operator.feature(Voters.class),
                                                                 List.copyOf(event.getValue()))))));
         new Form(view, view.getTranslation("button." + action))
                 .with(nodes, previewText)
@@ -61,7 +62,7 @@ record VoterForm(
                         () -> {
                             List<String> selected = List.copyOf(nodes.getValue());
                             view.inBackground(
-                                    () -> work.accept(operator.voters(), selected),
+                                    () -> work.accept(operator.feature(Voters.class), selected),
                                     view.getTranslation("voters.changed"));
                         });
     }

@@ -117,7 +117,7 @@ public final class ZonesView extends ConsoleView {
         preview.addClassName("narrow");
         if (isOn) {
             operator()
-                    .topics()
+                    .feature(Topics.class)
                     .previewLocalFirst()
                     .forEach(zone -> preview.add(new Paragraph(writes(zone))));
         }
@@ -127,7 +127,7 @@ public final class ZonesView extends ConsoleView {
                 .open(
                         "button.local-first",
                         () -> {
-                            Topic unused = operator().topics().localFirst(topic.name(), isOn);
+                            Topic unused = operator().feature(Topics.class).localFirst(topic.name(), isOn);
                         });
     }
 
@@ -139,8 +139,8 @@ public final class ZonesView extends ConsoleView {
 
     @Override
     public void refresh() {
-        traffic = operator().topics().zoneTraffic();
-        zoneRows.show(operator().zones().list());
-        topicRows.show(operator().topics().list(false));
+        traffic = operator().feature(Topics.class).zoneTraffic();
+        zoneRows.show(operator().feature(Zones.class).list());
+        topicRows.show(operator().feature(Topics.class).list(false));
     }
 }

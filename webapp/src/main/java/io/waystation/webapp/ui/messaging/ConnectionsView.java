@@ -151,7 +151,7 @@ public final class ConnectionsView extends LiveView<ConnectionsView.Data> {
                 getTranslation("connections.disconnect", client.address()),
                 getTranslation("connections.disconnectHelp"),
                 () -> {
-                    operator().connections().disconnect(client.node(), client.id());
+                    operator().feature(Connections.class).disconnect(client.node(), client.id());
                     showInfo(getTranslation("connections.disconnected", client.address()));
                     refresh();
                 });
@@ -171,7 +171,7 @@ public final class ConnectionsView extends LiveView<ConnectionsView.Data> {
         Query asked = query;
         return new Data(
                 asked,
-                operator.connections().list(asked.filter, asked.order, asked.offset, PAGE_SIZE));
+                operator.feature(Connections.class).list(asked.filter, asked.order, asked.offset, PAGE_SIZE));
     }
 
     @Override

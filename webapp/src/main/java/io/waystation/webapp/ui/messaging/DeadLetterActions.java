@@ -133,7 +133,7 @@ final class DeadLetterActions {
 
     private void discard(DeadLetterSelection selection) {
         String name = group.orElseThrow();
-        DeadLetters deadLetters = view.operator().deadLetters();
+        DeadLetters deadLetters = view.operator().feature(DeadLetters.class);
         long count = deadLetters.previewDiscard(name, selection).discarded();
         if (count == 0) {
             view.showInfo(view.getTranslation("messages.nothingPending"));

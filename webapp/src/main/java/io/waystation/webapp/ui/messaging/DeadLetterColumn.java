@@ -75,7 +75,7 @@ final class DeadLetterColumn {
     private static Optional<Map<String, Long>> count(Operator operator) {
         try {
             return Optional.of(
-                    operator.deadLetters().counts().stream()
+                    operator.feature(DeadLetters.class).counts().stream()
                             .collect(
                                     Collectors.toMap(
                                             DeadLetters.GroupCount::group,

@@ -110,19 +110,19 @@ public final class GroupView extends DetailView<GroupView.Data> {
     }
 
     private ConsumerGroup find(Operator operator) {
-        return operator.groups().find(name()).orElseThrow(this::notFound);
+        return operator.feature(ConsumerGroups.class).find(name()).orElseThrow(this::notFound);
     }
 
     @Override
     public Data fetch(Operator operator) {
         String group = find(operator).name();
-        ConsumerGroups groups = operator.groups();
+        ConsumerGroups groups = operator.feature(ConsumerGroups.class);
         return new Data(
                 groups.loads(List.of(group)).getOrDefault(group, Load.UNKNOWN),
                 groups.lag(group),
                 operator.feature(QueueHeads.class).list(group),
                 groups.members(group),
-                operator.bulkResend().countDeadLetters(group),
+                operator.feature(BulkResend.class).countDeadLetters(group),
                 charts.load(operator));
     }
 

@@ -1,5 +1,6 @@
 package io.waystation.webapp.ui.messaging;
 
+import io.waystation.management.monitoring.metrics.History;
 import com.vaadin.flow.component.button.ButtonVariant;
 import com.vaadin.flow.component.textfield.TextField;
 import com.vaadin.flow.router.Route;
@@ -29,7 +30,7 @@ public final class GroupsView extends ConsoleView {
     private final DataGrid<ConsumerGroup> grid = new DataGrid<>(rows);
     private final TrafficColumns<ConsumerGroup> traffic =
             new TrafficColumns<>(
-                    grid, ConsumerGroup::name, (operator, names) -> operator.groups().loads(names));
+                    grid, ConsumerGroup::name, (operator, names) -> operator.feature(ConsumerGroups.class).loads(names));
 
     private final transient DeadLetterColumn deadLetters = new DeadLetterColumn(grid);
 
@@ -76,13 +77,13 @@ public final class GroupsView extends ConsoleView {
                 .check(name, () -> rows.find(name.getValue().strip()).isEmpty(), "field.exists")
                 .open(
                         "button.save",
-                        () -> operator().groups().create(name.getValue().strip(), fields.value()));
+                        () -> operator().feature(ConsumerGroups.class).create(name.getValue().strip(), fields.value()));
     }
 
     private void change(ConsumerGroup group) {
         DeliveryFields fields = new DeliveryFields(this, DeliverySettings.of(group));
         fields.addTo(new Form(this, getTranslation("groups.change", group.name())))
-                .open("button.save", () -> operator().groups().change(group, fields.value()));
+                .open("button.save", () -> operator().feature(ConsumerGroups.class).change(group, fields.value()));
     }
 
     private void delete(ConsumerGroup group) {
@@ -91,15 +92,15 @@ public final class GroupsView extends ConsoleView {
                 DeletedDialog.withUndoNotice(
                         this, DeletedObject.Kind.GROUP, getTranslation("groups.deleted")),
                 () -> {
-                    operator().groups().delete(group.name());
+                    operator().feature(ConsumerGroups.class).delete(group.name());
                     refresh();
                 });
     }
 
     @Override
     public void refresh() {
-        traffic.update(operator().history().groupLoads().all());
-        rows.show(operator().groups().list());
+        traffic.update(operator().feature(History.class).groupLoads().all());
+        rows.show(operator().feature(ConsumerGroups.class).list());
         deadLetters.refresh(operator());
     }
 }

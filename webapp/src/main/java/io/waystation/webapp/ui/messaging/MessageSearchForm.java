@@ -94,7 +94,7 @@ final class MessageSearchForm extends Div {
 
     private void loadQueues(Operator operator) {
         queue.setItems(
-                operator.messageBrowser().queues(topic()).stream()
+                operator.feature(MessageBrowser.class).queues(topic()).stream()
                         .map(MessageBrowser.QueueState::name)
                         .toList());
     }

@@ -1,5 +1,6 @@
 package io.waystation.webapp.ui.messaging;
 
+import io.waystation.management.messaging.trace.Traces;
 import com.vaadin.flow.component.UI;
 import com.vaadin.flow.component.button.Button;
 import com.vaadin.flow.component.checkbox.Checkbox;
@@ -171,13 +172,13 @@ public final class MessagesView extends ConsoleView implements AfterNavigationOb
     }
 
     private void openTrace(String name, String id, String key) {
-        trace = new TraceDialog(this, () -> operator().traces().trace(name, id, key));
+        trace = new TraceDialog(this, () -> operator().feature(Traces.class).trace(name, id, key));
         trace.open();
     }
 
     private FoundMessage load(MessageSummary row) {
         return operator()
-                .messageBrowser()
+                .feature(MessageBrowser.class)
                 .message(topic, row.brokerGroup(), row.queue(), row.offset());
     }
 
@@ -210,7 +211,7 @@ public final class MessagesView extends ConsoleView implements AfterNavigationOb
             live.setValue(false);
         }
         if (form.isScan()) {
-            MessageBrowser browser = operator().messageBrowser();
+            MessageBrowser browser = operator().feature(MessageBrowser.class);
             MessageBrowser.Selection found = browser.select(form.query());
             showFirstPage(found, browser.page(found.query(), found.cursor(), PAGE_SIZE));
         } else {
@@ -220,18 +221,18 @@ public final class MessagesView extends ConsoleView implements AfterNavigationOb
     }
 
     private void lookUp() {
-        Messages messages = operator().messages();
+        Messages messages = operator().feature(Messages.class);
         List<FoundMessage> found =
                 form.mode() == MessageSearchForm.Mode.KEY
                         ? messages.byKey(topic, form.text())
                         : messages.byId(topic, form.text());
-        rows.show(operator().messageBrowser().summarize(topic, found));
+        rows.show(operator().feature(MessageBrowser.class).summarize(topic, found));
         status.setText(getTranslation("messages.lookedUp." + form.mode(), found.size()));
         export.setHref(new MessageExport(found::forEach));
     }
 
     private void showFirstPage(MessageBrowser.Selection found, MessagePage page) {
-        MessageBrowser browser = operator().messageBrowser();
+        MessageBrowser browser = operator().feature(MessageBrowser.class);
         selection = found;
         positions.clear();
         positions.add(new Position(found.cursor(), 0));
@@ -248,7 +249,7 @@ public final class MessagesView extends ConsoleView implements AfterNavigationOb
                 current,
                 index,
                 operator()
-                        .messageBrowser()
+                        .feature(MessageBrowser.class)
                         .page(current.query(), positions.get(index).cursor, PAGE_SIZE));
         grid.scrollToStart();
     }
@@ -287,10 +288,10 @@ public final class MessagesView extends ConsoleView implements AfterNavigationOb
             return;
         }
         try {
-            MessageBrowser.Selection latest = operator.messageBrowser().select(current.query());
+            MessageBrowser.Selection latest = operator.feature(MessageBrowser.class).select(current.query());
             if (!latest.equals(current)) {
                 MessagePage page =
-                        operator.messageBrowser().page(latest.query(), latest.cursor(), PAGE_SIZE);
+                        operator.feature(MessageBrowser.class).page(latest.query(), latest.cursor(), PAGE_SIZE);
                 Future<?> unused =
                         ui.access(
                                 () -> {
@@ -306,7 +307,7 @@ public final class MessagesView extends ConsoleView implements AfterNavigationOb
 
     private void send() {
         new MessageForm(this, new MessageDraft(form.topic(), "", List.of(), Map.of(), ""), "")
-                .open(getTranslation("button.send-message"), operator().messages()::send);
+                .open(getTranslation("button.send-message"), operator().feature(Messages.class)::send);
     }
 
     private void resend(FoundMessage message) {
@@ -320,12 +321,12 @@ public final class MessagesView extends ConsoleView implements AfterNavigationOb
                         ConsumerGroup.ofDeadLetters(topic).isPresent()
                                 ? "messages.resendUnmarked"
                                 : "messages.resend"),
-                edited -> operator().messages().resend(message, edited));
+                edited -> operator().feature(Messages.class).resend(message, edited));
     }
 
     private void resendAll() {
         MessageBrowser.Selection current = Objects.requireNonNull(selection);
-        BulkResend resend = operator().bulkResend();
+        BulkResend resend = operator().feature(BulkResend.class);
         Optional<String> group = ConsumerGroup.ofDeadLetters(topic);
         if (group.isEmpty() || !current.query().selectsAll()) {
             confirmResend(

@@ -35,7 +35,7 @@ final class OffsetResetForm {
 
     void open() {
         topic.load(view.operator());
-        view.operator().groups().progress(group).stream()
+        view.operator().feature(ConsumerGroups.class).progress(group).stream()
                 .map(QueueProgress::topic)
                 .filter(Topic::isUserTopic)
                 .findFirst()
@@ -56,7 +56,7 @@ final class OffsetResetForm {
     }
 
     private void preview() {
-        ConsumerGroups groups = view.operator().groups();
+        ConsumerGroups groups = view.operator().feature(ConsumerGroups.class);
         List<OffsetMove> moves =
                 groups.previewReset(
                         group, topic.topic(), new ResetTarget(kind.getValue(), time.epochMs()));

@@ -1,5 +1,6 @@
 package io.waystation.webapp.ui.messaging;
 
+import io.waystation.management.monitoring.alert.Alarms;
 import com.vaadin.flow.component.html.Paragraph;
 
 import io.waystation.management.ManagementException;
@@ -21,7 +22,7 @@ final class PartialFiguresNotice extends Paragraph {
                 this,
                 (ui, operator) -> {
                     try {
-                        List<String> groups = operator.alarms().groupsWithoutMaster();
+                        List<String> groups = operator.feature(Alarms.class).groupsWithoutMaster();
                         Future<?> unused = ui.access(() -> show(groups));
                     } catch (ManagementException sessionEnded) {
                         // The page's header leaves the page.

@@ -1,5 +1,6 @@
 package io.waystation.webapp.ui.messaging;
 
+import io.waystation.management.messaging.browse.MessageBrowser;
 import com.vaadin.flow.component.html.Paragraph;
 
 import io.waystation.management.messaging.Messages;
@@ -73,7 +74,7 @@ final class QueueHeadGrid extends DataGrid<QueueHead> {
         pane.setWidthFull();
         pane.show(
                 view.operator()
-                        .messageBrowser()
+                        .feature(MessageBrowser.class)
                         .message(head.topic(), head.brokerGroup(), head.queue(), head.offset()));
         return pane;
     }

@@ -118,7 +118,7 @@ public final class QuotasView extends LiveView<List<QuotaStatus>> {
                         "button.save",
                         () ->
                                 operator()
-                                        .quotas()
+                                        .feature(Quotas.class)
                                         .put(
                                                 kind,
                                                 name.getValue().strip(),
@@ -148,14 +148,14 @@ public final class QuotasView extends LiveView<List<QuotaStatus>> {
                 getTranslation("quotas.delete", quota.name(), quota.topic()),
                 getTranslation("quotas.deleted"),
                 () -> {
-                    operator().quotas().delete(quota.kind(), quota.name(), quota.topic());
+                    operator().feature(Quotas.class).delete(quota.kind(), quota.name(), quota.topic());
                     refresh();
                 });
     }
 
     @Override
     public List<QuotaStatus> fetch(Operator operator) {
-        return operator.quotas().list();
+        return operator.feature(Quotas.class).list();
     }
 
     @Override

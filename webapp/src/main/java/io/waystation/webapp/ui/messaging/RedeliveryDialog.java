@@ -23,7 +23,7 @@ public final class RedeliveryDialog {
      * is processed, it offers to deliver them again.
      */
     public static void open(ConsoleView view, String group, DeadLetterSelection selection) {
-        DeadLetters deadLetters = view.operator().deadLetters();
+        DeadLetters deadLetters = view.operator().feature(DeadLetters.class);
         Redelivery preview = deadLetters.preview(group, selection);
         if (preview.selected() == 0) {
             view.showInfo(view.getTranslation("redelivery.nothing", group));

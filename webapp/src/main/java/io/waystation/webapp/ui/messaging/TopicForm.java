@@ -146,6 +146,6 @@ final class TopicForm {
     }
 
     private Topics topics() {
-        return view.operator().topics();
+        return view.operator().feature(Topics.class);
     }
 }

@@ -1,5 +1,6 @@
 package io.waystation.webapp.ui.messaging;
 
+import io.waystation.management.messaging.Topics;
 import io.waystation.management.messaging.TopicHost;
 import io.waystation.management.messaging.TopicMove;
 import io.waystation.webapp.ui.ConsoleView;
@@ -16,7 +17,7 @@ import java.util.stream.Collectors;
 record TopicGroupsForm(ConsoleView view, String topic) {
     void open() {
         BrokerGroupsField groups =
-                new BrokerGroupsField(view.operator().topics().hosts(topic), TopicHost::hasTopic);
+                new BrokerGroupsField(view.operator().feature(Topics.class).hosts(topic), TopicHost::hasTopic);
         groups.setHelperText(view.getTranslation("topics.groupsHelp"));
         new Form(view, topic)
                 .with(groups)
@@ -25,13 +26,13 @@ record TopicGroupsForm(ConsoleView view, String topic) {
     }
 
     private void preview(Set<String> groups) {
-        List<TopicMove> moves = view.operator().topics().previewSpread(topic, groups);
+        List<TopicMove> moves = view.operator().feature(Topics.class).previewSpread(topic, groups);
         if (!moves.isEmpty()) {
             view.confirm(
                     view.getTranslation("topics.confirmChange", topic),
                     describe(moves),
                     () -> {
-                        view.showInfo(describe(view.operator().topics().spread(topic, groups)));
+                        view.showInfo(describe(view.operator().feature(Topics.class).spread(topic, groups)));
                         view.refresh();
                     });
         }

@@ -1,5 +1,6 @@
 package io.waystation.webapp.ui.messaging;
 
+import io.waystation.management.messaging.Topics;
 import com.vaadin.flow.component.combobox.ComboBox;
 
 import io.waystation.management.core.connect.Topic;
@@ -22,7 +23,7 @@ final class TopicPicker extends ComboBox<String> {
     /** Loads the choices, with system topics last. */
     void load(Operator operator) {
         setItems(
-                operator.topics().list(true).stream()
+                operator.feature(Topics.class).list(true).stream()
                         .map(Topic::name)
                         .sorted(Comparator.comparing(name -> !Topic.isUserTopic(name)))
                         .toList());

@@ -133,23 +133,23 @@ public final class TopicPoliciesView extends LiveView<List<PolicyStatus>> {
                         limits.put(name, field.getValue());
                     }
                 });
-        RetentionEffect effect = operator().topicRetention().put(pattern, limits, true, false);
+        RetentionEffect effect = operator().feature(TopicRetentionActions.class).put(pattern, limits, true, false);
         confirm(
                 getTranslation("retention.save", pattern),
                 consequence(effect),
                 () -> {
-                    operator().topicRetention().put(pattern, limits, false, effect.needsConsent());
+                    operator().feature(TopicRetentionActions.class).put(pattern, limits, false, effect.needsConsent());
                     refresh();
                 });
     }
 
     private void delete(String pattern) {
-        RetentionEffect effect = operator().topicRetention().delete(pattern, true, false);
+        RetentionEffect effect = operator().feature(TopicRetentionActions.class).delete(pattern, true, false);
         confirm(
                 getTranslation("retention.delete", pattern),
                 consequence(effect),
                 () -> {
-                    operator().topicRetention().delete(pattern, false, effect.needsConsent());
+                    operator().feature(TopicRetentionActions.class).delete(pattern, false, effect.needsConsent());
                     refresh();
                 });
     }
@@ -185,7 +185,7 @@ public final class TopicPoliciesView extends LiveView<List<PolicyStatus>> {
 
     @Override
     public List<PolicyStatus> fetch(Operator operator) {
-        return operator.topicRetention().policies();
+        return operator.feature(TopicRetentionActions.class).policies();
     }
 
     @Override

@@ -122,47 +122,47 @@ public final class TopicView extends DetailView<TopicView.Data> {
                 getTranslation("topics.confirmChange", name()),
                 getTranslation("topics.removesQueues"),
                 () -> {
-                    operator().topics().removeDrainedQueues(name());
+                    operator().feature(Topics.class).removeDrainedQueues(name());
                     refresh();
                 });
     }
 
     private void purge() {
-        RetentionEffect effect = operator().topicRetention().previewPurge(name());
+        RetentionEffect effect = operator().feature(TopicRetentionActions.class).previewPurge(name());
         confirm(
                 getTranslation("retention.purge", name()),
                 TopicPoliciesView.describe(this, effect)
                         + " "
                         + getTranslation("retention.purgeKeeps"),
                 () -> {
-                    operator().topicRetention().purge(name(), effect.positions());
+                    operator().feature(TopicRetentionActions.class).purge(name(), effect.positions());
                     refresh();
                 });
     }
 
     private void restoreReads() {
-        Topic now = operator().topics().find(name()).orElseThrow(this::notFound);
+        Topic now = operator().feature(Topics.class).find(name()).orElseThrow(this::notFound);
         int needed =
-                operator().topics().previewChange(name(), now.readQueues(), true).queuesNeeded();
-        operator().topics().change(now, now.withReadQueues(Math.max(needed, now.readQueues())));
+                operator().feature(Topics.class).previewChange(name(), now.readQueues(), true).queuesNeeded();
+        operator().feature(Topics.class).change(now, now.withReadQueues(Math.max(needed, now.readQueues())));
         refresh();
     }
 
     @Override
     public Data fetch(Operator operator) {
-        Topic settings = operator.topics().find(name()).orElseThrow(this::notFound);
+        Topic settings = operator.feature(Topics.class).find(name()).orElseThrow(this::notFound);
         String topic = settings.name();
         return new Data(
                 settings,
-                operator.topics().previewChange(topic, settings.readQueues(), settings.readable()),
+                operator.feature(Topics.class).previewChange(topic, settings.readQueues(), settings.readable()),
                 settings.hasDrainingQueues()
-                        ? operator.topics()
+                        ? operator.feature(Topics.class)
                                 .previewChange(topic, settings.writeQueues(), true)
                                 .unread()
                         : 0,
-                operator.topics().loads(List.of(topic)).getOrDefault(topic, Load.UNKNOWN),
-                operator.messageBrowser().queues(topic),
-                operator.groups().subscribers(topic),
+                operator.feature(Topics.class).loads(List.of(topic)).getOrDefault(topic, Load.UNKNOWN),
+                operator.feature(MessageBrowser.class).queues(topic),
+                operator.feature(ConsumerGroups.class).subscribers(topic),
                 operator.feature(TopicRemovals.class).of(topic),
                 charts.load(operator));
     }

@@ -1,5 +1,6 @@
 package io.waystation.webapp.ui.messaging;
 
+import io.waystation.management.monitoring.metrics.History;
 import com.vaadin.flow.component.button.ButtonVariant;
 import com.vaadin.flow.component.checkbox.Checkbox;
 import com.vaadin.flow.router.Route;
@@ -25,7 +26,7 @@ public final class TopicsView extends ConsoleView {
     private final DataGrid<Topic> grid = new DataGrid<>(rows);
     private final TrafficColumns<Topic> traffic =
             new TrafficColumns<>(
-                    grid, Topic::name, (operator, names) -> operator.topics().loads(names));
+                    grid, Topic::name, (operator, names) -> operator.feature(Topics.class).loads(names));
     private final Checkbox all = new Checkbox(getTranslation("topics.all"));
 
     public TopicsView() {
@@ -69,16 +70,16 @@ public final class TopicsView extends ConsoleView {
                         this,
                         DeletedObject.Kind.TOPIC,
                         getTranslation(
-                                "topics.deleted", operator().topics().previewDelete(topic.name()))),
+                                "topics.deleted", operator().feature(Topics.class).previewDelete(topic.name()))),
                 () -> {
-                    operator().topics().delete(topic.name());
+                    operator().feature(Topics.class).delete(topic.name());
                     refresh();
                 });
     }
 
     @Override
     public void refresh() {
-        traffic.update(operator().history().topicLoads().all());
-        rows.show(operator().topics().list(all.getValue()));
+        traffic.update(operator().feature(History.class).topicLoads().all());
+        rows.show(operator().feature(Topics.class).list(all.getValue()));
     }
 }

@@ -66,7 +66,7 @@ record AlarmRemedies(ConsoleView view) {
     }
 
     private void releaseSpace(String group) {
-        RetentionActions retention = view.operator().retention();
+        RetentionActions retention = view.operator().feature(RetentionActions.class);
         RetentionReport preview = retention.status(group);
         view.confirm(
                 view.getTranslation("retention.release", group),
@@ -82,7 +82,7 @@ record AlarmRemedies(ConsoleView view) {
     }
 
     private void confirmRetention(String group) {
-        RetentionActions retention = view.operator().retention();
+        RetentionActions retention = view.operator().feature(RetentionActions.class);
         RetentionReport preview = retention.status(group);
         view.confirm(
                 view.getTranslation("retention.confirm", group),
@@ -97,7 +97,7 @@ record AlarmRemedies(ConsoleView view) {
     }
 
     private void resumeRetention(String group) {
-        RetentionActions retention = view.operator().retention();
+        RetentionActions retention = view.operator().feature(RetentionActions.class);
         RetentionReport preview = retention.status(group);
         view.confirm(
                 view.getTranslation("retention.resume", group),

@@ -1,5 +1,6 @@
 package io.waystation.webapp.ui.monitoring;
 
+import io.waystation.management.monitoring.alert.Alarms;
 import com.vaadin.flow.component.html.H3;
 import com.vaadin.flow.component.html.Paragraph;
 import com.vaadin.flow.router.Route;
@@ -68,8 +69,8 @@ public final class AlarmsView extends LiveView<AlarmsView.Data> {
     @Override
     public Data fetch(Operator operator) {
         return new Data(
-                operator.alarms().summary(),
-                operator.alarms().isClear(),
+                operator.feature(Alarms.class).summary(),
+                operator.feature(Alarms.class).isClear(),
                 operator.has(Role.VIEWER)
                         ? operator.feature(AlarmActions.class).silences()
                         : List.of());

@@ -1,5 +1,6 @@
 package io.waystation.webapp.ui.monitoring;
 
+import io.waystation.management.monitoring.probe.Availability;
 import com.vaadin.flow.component.grid.Grid;
 import com.vaadin.flow.component.grid.GridVariant;
 import com.vaadin.flow.component.html.Div;
@@ -76,8 +77,8 @@ final class AvailabilityPanel extends Div {
 
     static Data load(Operator operator) {
         return new Data(
-                operator.availability().probes(),
-                operator.availability().outages().stream().limit(OUTAGES_MAX).toList());
+                operator.feature(Availability.class).probes(),
+                operator.feature(Availability.class).outages().stream().limit(OUTAGES_MAX).toList());
     }
 
     void show(Data data) {

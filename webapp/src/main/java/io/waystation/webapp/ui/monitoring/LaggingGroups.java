@@ -1,5 +1,7 @@
 package io.waystation.webapp.ui.monitoring;
 
+import io.waystation.management.monitoring.metrics.History;
+import io.waystation.management.messaging.ConsumerGroups;
 import io.waystation.management.ManagementException;
 import io.waystation.management.core.connect.Load;
 import io.waystation.management.messaging.QueueLag;
@@ -33,7 +35,7 @@ final class LaggingGroups extends DataGrid<LaggingGroups.Row> {
     }
 
     static List<Row> load(Operator operator) {
-        return operator.history().groupLoads().top().entrySet().stream()
+        return operator.feature(History.class).groupLoads().top().entrySet().stream()
                 .filter(group -> group.getValue().messages() > 0)
                 .limit(ROWS_MAX)
                 .map(
@@ -48,7 +50,7 @@ final class LaggingGroups extends DataGrid<LaggingGroups.Row> {
     /** One unreachable master makes the time unknown, but does not fail the whole overview. */
     private static long lagMs(Operator operator, String group) {
         try {
-            return QueueLag.maxLagMs(operator.groups().lag(group), System.currentTimeMillis());
+            return QueueLag.maxLagMs(operator.feature(ConsumerGroups.class).lag(group), System.currentTimeMillis());
         } catch (ManagementException e) {
             return -1;
         }

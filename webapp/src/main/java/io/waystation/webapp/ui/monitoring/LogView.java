@@ -89,7 +89,7 @@ public final class LogView extends LiveView<LogView.Tail> {
     @Override
     public void beforeEnter(BeforeEnterEvent event) {
         if (CurrentUser.operatorOrNull() != null) {
-            Diagnostics diagnostics = operator().diagnostics();
+            Diagnostics diagnostics = operator().feature(Diagnostics.class);
             attempt(() -> node.setItems(diagnostics.nodes()));
             select(
                     event.getLocation()
@@ -107,7 +107,7 @@ public final class LogView extends LiveView<LogView.Tail> {
         log.setText("");
         showFiles(List.of(Diagnostics.LOG));
         offerLog();
-        Diagnostics diagnostics = operator().diagnostics();
+        Diagnostics diagnostics = operator().feature(Diagnostics.class);
         threads.setHref(
                 download(
                         id + "-threads.txt",
@@ -121,7 +121,7 @@ public final class LogView extends LiveView<LogView.Tail> {
     }
 
     private void offerLog() {
-        Diagnostics diagnostics = operator().diagnostics();
+        Diagnostics diagnostics = operator().feature(Diagnostics.class);
         String id = nodeId;
         String name = file.getOptionalValue().orElse(Diagnostics.LOG);
         export.setHref(
@@ -155,7 +155,7 @@ public final class LogView extends LiveView<LogView.Tail> {
     @Override
     public Tail fetch(Operator operator) {
         String id = nodeId;
-        Diagnostics diagnostics = operator.diagnostics();
+        Diagnostics diagnostics = operator.feature(Diagnostics.class);
         return new Tail(id, diagnostics.tail(id, filterText), diagnostics.files(id));
     }
 

@@ -1,5 +1,10 @@
 package io.waystation.webapp.ui.monitoring;
 
+import io.waystation.management.recovery.site.SiteChanges;
+import io.waystation.management.cluster.BrokerGroups;
+import io.waystation.management.monitoring.alert.Alarms;
+import io.waystation.management.cluster.Nodes;
+import io.waystation.management.monitoring.metrics.History;
 import com.vaadin.flow.router.Route;
 
 import io.waystation.management.ManagementException;
@@ -71,16 +76,16 @@ public final class OverviewView extends LiveView<List<Runnable>> {
     @Override
     public List<Runnable> fetch(Operator operator) {
         List<Runnable> updates = new ArrayList<>();
-        List<Alarm> active = operator.alarms().list();
-        updates.add(update(operator.alarms().summary(), alarms::showUnsilenced));
+        List<Alarm> active = operator.feature(Alarms.class).list();
+        updates.add(update(operator.feature(Alarms.class).summary(), alarms::showUnsilenced));
         updates.add(update(charts.load(operator), charts::show));
-        updates.add(update(operator.history().jms(), figures::showJms));
+        updates.add(update(operator.feature(History.class).jms(), figures::showJms));
         updates.add(update(AvailabilityPanel.load(operator), availability::show));
         updates.add(figures::clear);
-        boolean areAlarmsClear = operator.alarms().isClear();
+        boolean areAlarmsClear = operator.feature(Alarms.class).isClear();
         try {
-            List<Node> nodes = operator.nodes().list();
-            List<BrokerGroup> groups = operator.brokerGroups().list();
+            List<Node> nodes = operator.feature(Nodes.class).list();
+            List<BrokerGroup> groups = operator.feature(BrokerGroups.class).list();
             Optional<LinkObservation> observed = observeLink(operator, updates);
             LinkObservation link = observed.orElse(LinkObservation.NONE);
             boolean isChecked = areAlarmsClear && observed.isPresent();
@@ -105,11 +110,11 @@ public final class OverviewView extends LiveView<List<Runnable>> {
      */
     private Optional<LinkObservation> observeLink(Operator operator, List<Runnable> updates) {
         try {
-            Sites sites = operator.sites();
+            Sites sites = operator.feature(Sites.class);
             return Optional.of(
                     sites.isLinked()
                             ? new LinkObservation(
-                                    operator.siteChanges().overview().site(),
+                                    operator.feature(SiteChanges.class).overview().site(),
                                     sites.status(),
                                     sites.nodes())
                             : LinkObservation.NONE);

@@ -103,7 +103,7 @@ public final class SettingsView extends ConsoleView {
             showInfo(getTranslation("settings.invalid"));
             return;
         }
-        operator().settings().change(loaded, desired);
+        operator().feature(ClusterSettings.class).change(loaded, desired);
         showInfo(getTranslation("settings.saved"));
         refresh();
     }
@@ -113,14 +113,14 @@ public final class SettingsView extends ConsoleView {
         field.setInvalid(false);
         if (!text.equals(loaded.get(setting))) {
             attempt(
-                    () -> operator().settings().validate(setting, text),
+                    () -> operator().feature(ClusterSettings.class).validate(setting, text),
                     e -> ErrorMessages.show(field, ErrorMessages.text(this, e)));
         }
     }
 
     private void test() {
         inBackground(
-                operator().alarms()::sendTestNotification,
+                operator().feature(Alarms.class)::sendTestNotification,
                 () -> showInfo(getTranslation("settings.tested")));
     }
 
@@ -136,7 +136,7 @@ public final class SettingsView extends ConsoleView {
 
     @Override
     public void refresh() {
-        loaded = operator().settings().read();
+        loaded = operator().feature(ClusterSettings.class).read();
         fields.forEach((setting, field) -> field.setValue(loaded.getOrDefault(setting, "")));
     }
 }

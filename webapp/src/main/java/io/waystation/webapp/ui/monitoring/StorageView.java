@@ -1,5 +1,6 @@
 package io.waystation.webapp.ui.monitoring;
 
+import io.waystation.management.messaging.retention.StorageUsage;
 import com.vaadin.flow.component.Component;
 import com.vaadin.flow.component.html.Paragraph;
 import com.vaadin.flow.component.html.Span;
@@ -130,7 +131,7 @@ public final class StorageView extends LiveView<StorageReport> {
 
     @Override
     public StorageReport fetch(Operator operator) {
-        return operator.storage().report(namePart);
+        return operator.feature(StorageUsage.class).report(namePart);
     }
 
     @Override

@@ -56,7 +56,7 @@ public final class ApiTokensView extends ConsoleView {
                         () ->
                                 show(
                                         operator()
-                                                .apiTokens()
+                                                .feature(ApiTokens.class)
                                                 .create(name.getValue().strip(), role.value())));
     }
 
@@ -78,13 +78,13 @@ public final class ApiTokensView extends ConsoleView {
                 getTranslation("tokens.revoke", token.name()),
                 getTranslation("tokens.revokeHelp"),
                 () -> {
-                    operator().apiTokens().revoke(token.name());
+                    operator().feature(ApiTokens.class).revoke(token.name());
                     refresh();
                 });
     }
 
     @Override
     public void refresh() {
-        rows.show(operator().apiTokens().list());
+        rows.show(operator().feature(ApiTokens.class).list());
     }
 }

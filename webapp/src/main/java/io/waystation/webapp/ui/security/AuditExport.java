@@ -1,5 +1,6 @@
 package io.waystation.webapp.ui.security;
 
+import io.waystation.management.core.audit.AuditLog;
 import com.vaadin.flow.server.streams.DownloadEvent;
 import com.vaadin.flow.server.streams.DownloadHandler;
 
@@ -73,7 +74,7 @@ final class AuditExport implements DownloadHandler {
                 new BufferedWriter(
                         new OutputStreamWriter(event.getOutputStream(), StandardCharsets.UTF_8))) {
             out.write(format.header);
-            operator.audit().export(filter.get(), record -> write(out, format.line(record)));
+            operator.feature(AuditLog.class).export(filter.get(), record -> write(out, format.line(record)));
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }

@@ -77,7 +77,7 @@ public final class AuditView extends ConsoleView {
     private String result(AuditRecord record) {
         return record.result().equals("done")
                 ? getTranslation("audit.done")
-                : ErrorMessages.translate(operator().audit().result(record));
+                : ErrorMessages.translate(operator().feature(AuditLog.class).result(record));
     }
 
     private Anchor download(AuditExport.Format format, String id) {
@@ -94,7 +94,7 @@ public final class AuditView extends ConsoleView {
     private void check() {
         showInfo(
                 operator()
-                        .audit()
+                        .feature(AuditLog.class)
                         .firstBroken()
                         .map(
                                 record ->
@@ -109,7 +109,7 @@ public final class AuditView extends ConsoleView {
     public void refresh() {
         String filtered = filter.getValue();
         filterText = filtered;
-        AuditLog audit = operator().audit();
+        AuditLog audit = operator().feature(AuditLog.class);
         // Use the same end time for all page queries, so that new audit records do not shift the
         // pages.
         long nowMs = System.currentTimeMillis();

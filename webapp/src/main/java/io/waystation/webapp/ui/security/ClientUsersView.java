@@ -155,7 +155,7 @@ public final class ClientUsersView extends ConsoleView {
                         "button.save",
                         () -> {
                             ClientUser user = fields.user();
-                            show(user.accessKey(), operator().clientUsers().add(user, ""));
+                            show(user.accessKey(), operator().feature(ClientUsers.class).add(user, ""));
                         });
     }
 
@@ -174,7 +174,7 @@ public final class ClientUsersView extends ConsoleView {
                                     ClientUsers.accessKeys(names.getValue()).stream()
                                             .map(name -> new NewClientUser(fields.user(name), ""))
                                             .toList();
-                            show(operator().clientUsers().addAll(desired));
+                            show(operator().feature(ClientUsers.class).addAll(desired));
                         });
     }
 
@@ -219,18 +219,18 @@ public final class ClientUsersView extends ConsoleView {
     private void changeUser(ClientUser user) {
         Fields fields = new Fields(user);
         fields.form(user.accessKey())
-                .open("button.save", () -> operator().clientUsers().change(user, fields.user()));
+                .open("button.save", () -> operator().feature(ClientUsers.class).change(user, fields.user()));
     }
 
     private void remove(ClientUser user) {
-        List<SeenClient> using = operator().clientUsers().accessControl().of(user.accessKey());
+        List<SeenClient> using = operator().feature(ClientUsers.class).accessControl().of(user.accessKey());
         confirm(
                 getTranslation("clientUsers.remove", user.accessKey()),
                 using.isEmpty()
                         ? getTranslation("clientUsers.unused")
                         : getTranslation("clientUsers.used", ids(using)),
                 () -> {
-                    operator().clientUsers().remove(user.accessKey());
+                    operator().feature(ClientUsers.class).remove(user.accessKey());
                     refresh();
                 });
     }
@@ -240,7 +240,7 @@ public final class ClientUsersView extends ConsoleView {
     }
 
     private void previewSwitch() {
-        AccessControl current = operator().clientUsers().accessControl();
+        AccessControl current = operator().feature(ClientUsers.class).accessControl();
         boolean isOn = !current.on();
         String title = isOn ? "clientUsers.switchOn" : "clientUsers.switchOff";
         Div preview = new Div();
@@ -249,7 +249,7 @@ public final class ClientUsersView extends ConsoleView {
         consequences(current).map(Paragraph::new).forEach(preview::add);
         new Form(this, getTranslation(title))
                 .with(preview)
-                .open(title, () -> operator().clientUsers().switchAccessControl(isOn));
+                .open(title, () -> operator().feature(ClientUsers.class).switchAccessControl(isOn));
     }
 
     private Stream<String> consequences(AccessControl current) {
@@ -273,9 +273,9 @@ public final class ClientUsersView extends ConsoleView {
 
     @Override
     public void refresh() {
-        AccessControl current = operator().clientUsers().accessControl();
+        AccessControl current = operator().feature(ClientUsers.class).accessControl();
         state.setText(getTranslation(current.on() ? "clientUsers.on" : "clientUsers.off"));
-        List<ClientUser> all = operator().clientUsers().list();
+        List<ClientUser> all = operator().feature(ClientUsers.class).list();
         users.setAllRowsVisible(all.size() <= ROWS_WITHOUT_SCROLLING);
         rows.show(all);
         rotations.refresh();

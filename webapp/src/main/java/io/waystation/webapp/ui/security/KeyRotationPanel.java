@@ -50,7 +50,7 @@ final class KeyRotationPanel extends Div {
     }
 
     void refresh() {
-        List<KeyRotation> rotations = view.operator().clientUsers().rotations();
+        List<KeyRotation> rotations = view.operator().feature(ClientUsers.class).rotations();
         setVisible(!rotations.isEmpty());
         grid.setAllRowsVisible(rotations.size() <= ClientUsersView.ROWS_WITHOUT_SCROLLING);
         rows.show(rotations);
@@ -111,7 +111,7 @@ final class KeyRotationPanel extends Div {
                                     hours.isEmpty() ? null : Duration.ofHours(hours.getValue());
                             onKey.accept(
                                     view.operator()
-                                            .clientUsers()
+                                            .feature(ClientUsers.class)
                                             .rotate(accessKey, "", validFor, isRedo));
                         });
     }
@@ -124,7 +124,7 @@ final class KeyRotationPanel extends Div {
     }
 
     private void retire(String accessKey) {
-        KeyRotation rotation = view.operator().clientUsers().rotation(accessKey);
+        KeyRotation rotation = view.operator().feature(ClientUsers.class).rotation(accessKey);
         Div preview = new Div(new Paragraph(getTranslation("rotation.retireHelp")));
         preview.setId("preview");
         preview.addClassName("narrow");
@@ -149,6 +149,6 @@ final class KeyRotationPanel extends Div {
                 .with(preview)
                 .open(
                         "button.retire-client-key",
-                        () -> view.operator().clientUsers().retire(accessKey));
+                        () -> view.operator().feature(ClientUsers.class).retire(accessKey));
     }
 }

@@ -53,7 +53,7 @@ final class LdapSection extends Div implements SignInView.Section {
     }
 
     private LdapSignIn ldap() {
-        return view.operator().ldapSignIn();
+        return view.operator().feature(LdapSignIn.class);
     }
 
     private void testStored() {

@@ -98,11 +98,11 @@ final class OidcForm {
                         test,
                         report)
                 .requireRange(tokenAge, 1, OidcSettings.TOKEN_AGE_MINUTES_LIMIT)
-                .open("button.save", () -> view.operator().oidc().save(value()));
+                .open("button.save", () -> view.operator().feature(OidcConfiguration.class).save(value()));
     }
 
     private void test() {
-        OidcConfiguration oidc = view.operator().oidc();
+        OidcConfiguration oidc = view.operator().feature(OidcConfiguration.class);
         OidcSettings settings = value();
         String token = accessToken.getValue();
         report.run(view, () -> oidc.test(settings, redirectUri, token));

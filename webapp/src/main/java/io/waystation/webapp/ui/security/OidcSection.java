@@ -51,7 +51,7 @@ final class OidcSection extends Div implements SignInView.Section {
     }
 
     private OidcConfiguration oidc() {
-        return view.operator().oidc();
+        return view.operator().feature(OidcConfiguration.class);
     }
 
     private void configure() {

@@ -1,5 +1,6 @@
 package io.waystation.webapp.ui.security;
 
+import io.waystation.management.lifecycle.setup.NodeSetup;
 import com.vaadin.flow.component.checkbox.CheckboxGroup;
 import com.vaadin.flow.component.html.Div;
 import com.vaadin.flow.component.html.Paragraph;
@@ -34,7 +35,7 @@ final class RotationPanel extends Div {
         this.view = view;
         latest.setId("rotations");
         offer(Rotations.ROTATE_SECRETS_KEY, "rotate-secrets-key", this::rotateKey);
-        if (!view.operator().setup().isStandalone()) {
+        if (!view.operator().feature(NodeSetup.class).isStandalone()) {
             offer(
                     Rotations.ROTATE_CLUSTER_SECRET,
                     "rotate-cluster-secret",

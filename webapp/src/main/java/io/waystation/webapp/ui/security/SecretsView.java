@@ -79,7 +79,7 @@ public final class SecretsView extends LiveView<SecretsView.Data> {
 
     @Override
     public Data fetch(Operator operator) {
-        return new Data(operator.secrets().status(), operator.feature(Rotations.class).latest());
+        return new Data(operator.feature(Secrets.class).status(), operator.feature(Rotations.class).latest());
     }
 
     @Override
@@ -123,7 +123,7 @@ public final class SecretsView extends LiveView<SecretsView.Data> {
     private void dismiss() {
         new Form(this, getTranslation("button.dismiss-discarded"))
                 .with(new Paragraph(getTranslation("secrets.dismissHelp")))
-                .open("button.dismiss-discarded", () -> show(operator().secrets().dismiss()));
+                .open("button.dismiss-discarded", () -> show(operator().feature(Secrets.class).dismiss()));
     }
 
     private String summary(SecretsStatus status, List<String> locked) {
@@ -159,7 +159,7 @@ public final class SecretsView extends LiveView<SecretsView.Data> {
                         "secrets.mismatch")
                 .open(
                         "button.save",
-                        () -> show(operator().secrets().setPassphrase(passphrase.getValue())));
+                        () -> show(operator().feature(Secrets.class).setPassphrase(passphrase.getValue())));
     }
 
     private void unlock() {
@@ -170,13 +170,13 @@ public final class SecretsView extends LiveView<SecretsView.Data> {
                 .open(
                         "button.unlock-secrets",
                         () -> {
-                            show(operator().secrets().unlock(passphrase.getValue()));
+                            show(operator().feature(Secrets.class).unlock(passphrase.getValue()));
                             showInfo(getTranslation("secrets.unlocked"));
                         });
     }
 
     private void discard() {
-        Secrets.DiscardPlan plan = operator().secrets().previewDiscard();
+        Secrets.DiscardPlan plan = operator().feature(Secrets.class).previewDiscard();
         Checkbox ignore =
                 new Checkbox(
                         getTranslation(
@@ -190,7 +190,7 @@ public final class SecretsView extends LiveView<SecretsView.Data> {
                         () ->
                                 show(
                                         operator()
-                                                .secrets()
+                                                .feature(Secrets.class)
                                                 .discard(
                                                         ignore.getValue()
                                                                 ? plan.silentNodes()

@@ -46,13 +46,13 @@ public final class SessionsView extends ConsoleView {
                 getTranslation("sessions.end", session.who()),
                 getTranslation("sessions.endHelp"),
                 () -> {
-                    operator().sessions().end(session);
+                    operator().feature(Sessions.class).end(session);
                     refresh();
                 });
     }
 
     @Override
     public void refresh() {
-        rows.show(operator().sessions().list());
+        rows.show(operator().feature(Sessions.class).list());
     }
 }

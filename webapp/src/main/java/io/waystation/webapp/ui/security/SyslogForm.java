@@ -99,11 +99,11 @@ final class SyslogForm {
                 .with(fields, new Div(view.button("test-syslog", this::test)), report)
                 .require(host)
                 .requireRange(port, 1, PORT_MAX)
-                .open("syslog.save", () -> view.operator().auditForwarding().change(request()));
+                .open("syslog.save", () -> view.operator().feature(AuditForwarding.class).change(request()));
     }
 
     private void test() {
-        AuditForwarding forwarding = view.operator().auditForwarding();
+        AuditForwarding forwarding = view.operator().feature(AuditForwarding.class);
         SyslogRequest request = request();
         report.run(view, () -> forwarding.test(request));
     }

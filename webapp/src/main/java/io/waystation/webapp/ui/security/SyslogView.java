@@ -60,12 +60,12 @@ public final class SyslogView extends LiveView<ForwardingStatus> {
     }
 
     private void configure() {
-        new SyslogForm(this, operator().auditForwarding().status().settings()).open();
+        new SyslogForm(this, operator().feature(AuditForwarding.class).status().settings()).open();
     }
 
     @Override
     public ForwardingStatus fetch(Operator operator) {
-        return operator.auditForwarding().status();
+        return operator.feature(AuditForwarding.class).status();
     }
 
     @Override

@@ -85,7 +85,7 @@ public final class TlsView extends LiveView<TlsStatus> {
 
     @Override
     public TlsStatus fetch(Operator operator) {
-        return operator.tls().status();
+        return operator.feature(TlsActions.class).status();
     }
 
     @Override
@@ -146,7 +146,7 @@ public final class TlsView extends LiveView<TlsStatus> {
         mode.setValue(shown.mode());
         new Form(this, getTranslation("button.tls-mode"))
                 .with(mode, new Paragraph(getTranslation("tls.modeHelp")))
-                .open("button.save", () -> show(operator().tls().setMode(mode.getValue())));
+                .open("button.save", () -> show(operator().feature(TlsActions.class).setMode(mode.getValue())));
     }
 
     private void prepare() {
@@ -163,7 +163,7 @@ public final class TlsView extends LiveView<TlsStatus> {
                         () ->
                                 show(
                                         operator()
-                                                .tls()
+                                                .feature(TlsActions.class)
                                                 .prepareAuthority(
                                                         pem.getValue(), passphrase.getValue())));
     }
@@ -172,6 +172,6 @@ public final class TlsView extends LiveView<TlsStatus> {
         confirm(
                 getTranslation("tls.activate"),
                 getTranslation("tls.activateHelp"),
-                () -> show(operator().tls().activateAuthority()));
+                () -> show(operator().feature(TlsActions.class).activateAuthority()));
     }
 }

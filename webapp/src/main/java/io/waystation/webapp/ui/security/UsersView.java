@@ -63,7 +63,7 @@ public final class UsersView extends ConsoleView {
                         "button.save",
                         () ->
                                 operator()
-                                        .users()
+                                        .feature(Users.class)
                                         .add(name.getValue(), role.value(), password.getValue()));
     }
 
@@ -71,7 +71,7 @@ public final class UsersView extends ConsoleView {
         GrantFields role = new GrantFields(user.grant());
         new Form(this, user.name())
                 .with(role)
-                .open("button.save", () -> operator().users().changeRole(user, role.value()));
+                .open("button.save", () -> operator().feature(Users.class).changeRole(user, role.value()));
     }
 
     private void resetPassword(User user) {
@@ -83,7 +83,7 @@ public final class UsersView extends ConsoleView {
                 .with(password)
                 .open(
                         "button.reset-password",
-                        () -> operator().users().resetPassword(user.name(), password.getValue()));
+                        () -> operator().feature(Users.class).resetPassword(user.name(), password.getValue()));
     }
 
     private void remove(User user) {
@@ -91,13 +91,13 @@ public final class UsersView extends ConsoleView {
                 getTranslation("users.remove", user.name()),
                 getTranslation("users.removeHelp"),
                 () -> {
-                    operator().users().remove(user.name());
+                    operator().feature(Users.class).remove(user.name());
                     refresh();
                 });
     }
 
     @Override
     public void refresh() {
-        rows.show(operator().users().list());
+        rows.show(operator().feature(Users.class).list());
     }
 }

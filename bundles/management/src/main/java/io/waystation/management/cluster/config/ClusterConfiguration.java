@@ -1,5 +1,6 @@
 package io.waystation.management.cluster.config;
 
+import io.waystation.management.Endpoint;
 import io.waystation.controller.Configuration;
 import io.waystation.controller.ControllerErrors;
 import io.waystation.controller.GroupRecord;
@@ -59,6 +60,10 @@ public final class ClusterConfiguration {
      * Returns the desired and the actual value of each group option, and of the failure detection
      * time.
      */
+    @Endpoint(
+            route = "GET /configuration",
+            action = "SEE_CONFIGURATION",
+            summary = "Returns the desired value of each option, and its value on each node")
     public ConfigurationState state() {
         return context.read(
                 SEE_CONFIGURATION,
@@ -103,6 +108,10 @@ public final class ClusterConfiguration {
     }
 
     /** Returns the retained revisions of the configuration document, newest first. */
+    @Endpoint(
+            route = "GET /configuration/history",
+            action = "SEE_CONFIGURATION",
+            summary = "Lists the retained revisions, newest first")
     public List<ConfigurationRevision> history() {
         return context.read(
                 SEE_CONFIGURATION,

@@ -15,22 +15,6 @@ public record ConfigurationApi(ClusterConfiguration configuration) {
     record NewRevision(long revision) {}
 
     @Endpoint(
-            route = "GET /configuration",
-            action = "SEE_CONFIGURATION",
-            summary = "Returns the desired value of each option, and its value on each node")
-    ConfigurationState state() {
-        return configuration.state();
-    }
-
-    @Endpoint(
-            route = "GET /configuration/history",
-            action = "SEE_CONFIGURATION",
-            summary = "Lists the retained revisions, newest first")
-    List<ConfigurationRevision> history() {
-        return configuration.history();
-    }
-
-    @Endpoint(
             route = "GET /configuration/difference",
             action = "SEE_CONFIGURATION",
             summary = "Compares two revisions")

@@ -1,5 +1,6 @@
 package io.waystation.management.cluster.event;
 
+import io.waystation.management.Dynamic;
 import io.waystation.management.core.audit.AuditStore;
 import io.waystation.management.core.auth.ActionGuard;
 import io.waystation.management.core.feature.Duty;
@@ -11,10 +12,8 @@ import io.waystation.management.core.state.Controller;
 import io.waystation.spi.site.DisasterRecovery;
 import io.waystation.spi.site.SiteConfigurations;
 
-import org.osgi.framework.BundleContext;
 
 import java.util.List;
-import java.util.Optional;
 
 /** The cluster's events. */
 public final class EventFeature implements ManagementFeature {
@@ -27,18 +26,16 @@ public final class EventFeature implements ManagementFeature {
     public void start(NodeServices node) {
         ActionGuard guard = node.get(ActionGuard.class);
         SiteEpochRecorder recorder = new SiteEpochRecorder(node.get(AuditStore.class), guard);
-        BundleContext container = node.get(BundleContext.class);
+        Dynamic<DisasterRecovery> recovery = node.dynamic(DisasterRecovery.class);
         Duty duty = node.get(Duty.class);
         MembershipRecorder membership =
                 new MembershipRecorder(
                         node.get(LocalNode.class).id(), node.get(NodeCalls.class), guard);
-        node.onStop(new Controller(container).subscribe("the events", membership)::close);
+        node.onStop(node.get(Controller.class).subscribe("the events", membership)::close);
         node.onPoll(new PairingRecorder(node.get(SiteConfigurations.class), duty, guard)::poll);
         node.onPoll(
                 () ->
-                        Optional.ofNullable(container.getServiceReference(DisasterRecovery.class))
-                                .filter(_ -> duty.isOnDuty())
-                                .map(container::getService)
+                        recovery.find().filter(_ -> duty.isOnDuty())
                                 .ifPresent(recorder::poll));
     }
 }

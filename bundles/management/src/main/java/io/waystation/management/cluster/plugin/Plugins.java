@@ -1,5 +1,6 @@
 package io.waystation.management.cluster.plugin;
 
+import io.waystation.management.Endpoint;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
@@ -45,6 +46,7 @@ public final class Plugins {
     }
 
     /** Returns the bundles installed from the node's or the installation's plugin directory. */
+    @Endpoint(route = "GET /plugins", action = "SEE_PLUGINS", summary = "Lists this node's plugins")
     public List<Plugin> list() {
         return context.read(SEE_PLUGINS, installed::list);
     }
@@ -61,11 +63,19 @@ public final class Plugins {
      * Returns the current console panels of all plugins. A panel that fails or times out is
      * included with its error.
      */
+    @Endpoint(
+            route = "GET /plugin-panels",
+            action = "SEE_PLUGINS",
+            summary = "Returns the panels that plugins show in the console")
     public List<PluginPanel> panels() {
         return context.read(SEE_PLUGINS, panels::read);
     }
 
     /** Returns the ports of protocol plugins on every node of the cluster. */
+    @Endpoint(
+            route = "GET /protocol-ports",
+            action = "SEE_PLUGINS",
+            summary = "Lists the ports of protocol plugins, such as gRPC, on every node")
     public List<NodePort> ports() {
         return context.read(SEE_PLUGINS, ports::read);
     }

@@ -4,31 +4,9 @@ import io.waystation.management.Body;
 import io.waystation.management.Default;
 import io.waystation.management.Endpoint;
 
-import java.util.List;
 
 /** The HTTP routes for plugins, which are addressed by symbolic name. */
 public record PluginsApi(Plugins plugins) {
-
-    @Endpoint(route = "GET /plugins", action = "SEE_PLUGINS", summary = "Lists this node's plugins")
-    List<Plugin> list() {
-        return plugins.list();
-    }
-
-    @Endpoint(
-            route = "GET /plugin-panels",
-            action = "SEE_PLUGINS",
-            summary = "Returns the panels that plugins show in the console")
-    List<PluginPanel> panels() {
-        return plugins.panels();
-    }
-
-    @Endpoint(
-            route = "GET /protocol-ports",
-            action = "SEE_PLUGINS",
-            summary = "Lists the ports of protocol plugins, such as gRPC, on every node")
-    List<NodePort> ports() {
-        return plugins.ports();
-    }
 
     @Endpoint(
             route = "POST /plugins",

@@ -35,7 +35,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
@@ -117,12 +116,6 @@ public final class NodeRules implements DataSettings, NodeAlarmSource {
                                 "the retention options",
                                 snapshot -> document = snapshot.configuration());
         executor.repeat(INTERVAL, INTERVAL, this::refresh);
-    }
-
-    /** Returns this node's instance, unless the node is starting or stopping. */
-    public static Optional<NodeRules> in(BundleContext container) {
-        return Optional.ofNullable(container.getServiceReference(NodeRules.class))
-                .map(container::getService);
     }
 
     @Override

@@ -1,5 +1,8 @@
 package io.waystation.management.cluster.settings;
 
+import io.waystation.spi.tls.NodeTls;
+import io.waystation.management.Dynamic;
+import io.waystation.spi.site.SiteConfigurations;
 import io.waystation.management.Endpoint;
 import io.waystation.management.ManagementException;
 import io.waystation.management.cluster.rules.DataKeys;
@@ -11,9 +14,7 @@ import io.waystation.spi.settings.catalog.SettingsCatalog;
 import io.waystation.spi.settings.data.DataSetting;
 import io.waystation.spi.site.SiteConfiguration;
 import io.waystation.spi.text.Text;
-import io.waystation.spi.transport.NodeTransport;
 
-import org.osgi.framework.BundleContext;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -21,7 +22,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -30,7 +30,7 @@ import java.util.TreeSet;
  * operator. Thread-safe.
  */
 public record EffectiveSettings(
-        NodeSettings nodes, GroupSettings groups, ClusterSettings console, SessionContext context) {
+        NodeSettings nodes, GroupSettings groups, ClusterSettings console, SessionContext context, SiteConfigurations sites, NodeTls tls, Dynamic<NodeRules> nodeRules) {
     private static final String DEFAULT = "default";
 
     /**
@@ -76,12 +76,12 @@ public record EffectiveSettings(
     public Report read() {
         NodeSettingsReport ofNodes = nodes.read(List.of());
         Table table = new Table();
-        BundleContext container = nodes.container();
+        
         ofNodes.nodes().stream()
                 .filter(node -> !node.problem().isEmpty())
                 .forEach(node -> table.unknown.add(Text.concat(node.node(), ": ", node.problem())));
         ofNodes.settings().forEach(table::addNodeSetting);
-        NodeRules.in(container)
+        nodeRules.find()
                 .ifPresent(
                         rules -> {
                             rules.groups().forEach(table::addData);
@@ -89,7 +89,7 @@ public record EffectiveSettings(
                                 addOptions(table);
                             }
                         });
-        SiteConfiguration site = nodes.site();
+        SiteConfiguration site = sites.current();
         SiteConfiguration.KEYS.forEach(
                 key ->
                         table.add(
@@ -97,16 +97,12 @@ public record EffectiveSettings(
                                 site.text(key),
                                 site.settings().containsKey(key) ? "site configuration" : DEFAULT,
                                 ""));
-        Optional.ofNullable(container.getServiceReference(NodeTransport.class))
-                .map(container::getService)
-                .map(transport -> transport.tls().admin().status().mode())
-                .ifPresent(
-                        mode ->
-                                table.add(
+        String mode = tls.admin().status().mode();
+table.add(
                                         "tls.mode",
                                         mode,
                                         mode.equals("disabled") ? DEFAULT : "TLS page",
-                                        ""));
+                                        "");
         if (context.may(ClusterSettings.SEE_SETTINGS)) {
             console.read()
                     .forEach(

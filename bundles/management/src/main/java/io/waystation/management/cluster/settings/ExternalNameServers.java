@@ -5,7 +5,6 @@ import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.management.core.state.LocalSettings;
 import io.waystation.wire.net.Addresses;
 
-import org.osgi.framework.BundleContext;
 
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -18,10 +17,10 @@ public final class ExternalNameServers {
     private final LocalNode self;
     private final LocalSettings own;
 
-    public ExternalNameServers(NodeCalls calls, LocalNode self, BundleContext container) {
+    public ExternalNameServers(NodeCalls calls, LocalNode self, LocalSettings own) {
         this.calls = calls;
         this.self = self;
-        own = new LocalSettings(container);
+        this.own = own;
     }
 
     /**

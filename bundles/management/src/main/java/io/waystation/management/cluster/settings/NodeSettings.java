@@ -1,5 +1,6 @@
 package io.waystation.management.cluster.settings;
 
+import io.waystation.spi.site.SiteConfigurations;
 import io.waystation.controller.GroupRecord;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
@@ -23,10 +24,8 @@ import io.waystation.management.core.state.EnteredAge;
 import io.waystation.spi.settings.PluginSettings;
 import io.waystation.spi.settings.catalog.SettingsCatalog;
 import io.waystation.spi.site.SiteConfiguration;
-import io.waystation.spi.site.SiteConfigurations;
 import io.waystation.spi.text.Text;
 
-import org.osgi.framework.BundleContext;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -34,7 +33,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -59,16 +57,18 @@ public final class NodeSettings {
     private final ActionContext context;
     private final NodeCalls calls;
     private final LocalNode self;
-    private final BundleContext container;
+    
     private final Controller controller;
+private final SiteConfigurations sites;
 
     public NodeSettings(
-            ActionContext context, NodeCalls calls, LocalNode self, BundleContext container) {
+            ActionContext context, NodeCalls calls, LocalNode self, Controller controller, SiteConfigurations sites) {
+this.sites = sites;
         this.context = context;
         this.calls = calls;
         this.self = self;
-        this.container = container;
-        controller = new Controller(container);
+        
+        this.controller = controller;
     }
 
     /** Returns the ids of all nodes. */
@@ -277,19 +277,8 @@ public final class NodeSettings {
         }
     }
 
-    BundleContext container() {
-        return container;
-    }
-
-    SiteConfiguration site() {
-        return Optional.ofNullable(container.getServiceReference(SiteConfigurations.class))
-                .map(container::getService)
-                .map(SiteConfigurations::current)
-                .orElse(SiteConfiguration.NONE);
-    }
-
     private Function<String, ManagedBy> policy() {
-        SiteConfiguration site = site();
+        SiteConfiguration site = sites.current();
         boolean isStandalone = self.isStandalone();
         return key -> ManagedBy.of(key, isStandalone, site.isPaired() || site.isWitness());
     }

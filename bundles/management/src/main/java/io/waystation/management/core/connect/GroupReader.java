@@ -1,5 +1,6 @@
 package io.waystation.management.core.connect;
 
+import io.waystation.management.Dynamic;
 import io.waystation.client.Admin;
 import io.waystation.client.WaystationException;
 import io.waystation.controller.GroupRecord;
@@ -14,7 +15,6 @@ import io.waystation.spi.status.BrokerStatus;
 import io.waystation.wire.body.BrokerData;
 
 import org.jspecify.annotations.Nullable;
-import org.osgi.framework.BundleContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,7 +25,6 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -42,7 +41,7 @@ public final class GroupReader {
     private static final Logger LOG = LoggerFactory.getLogger(GroupReader.class);
 
     private final Cluster cluster;
-    private final BundleContext container;
+    private final Dynamic<StatusRelay> relays;
     private final Controller controller;
     private final MirrorReplicas mirrors;
     private final FailingReplicas failing;
@@ -59,12 +58,12 @@ public final class GroupReader {
             List<BrokerGroup> groups,
             Map<String, List<ReplicaFacts>> replicas) {}
 
-    public GroupReader(Cluster cluster, BundleContext container) {
+    public GroupReader(Cluster cluster, Controller controller, Dynamic<StatusRelay> relays, MirrorReplicas mirrors, FailingReplicas failing) {
         this.cluster = cluster;
-        this.container = container;
-        controller = new Controller(container);
-        mirrors = new MirrorReplicas(container);
-        failing = FailingReplicas.reportedIn(container);
+        this.relays = relays;
+        this.controller = controller;
+        this.mirrors = mirrors;
+        this.failing = failing;
     }
 
     public FailingReplicas failing() {
@@ -120,8 +119,7 @@ public final class GroupReader {
     private Map<String, List<ReplicaFacts>> queryStatus(Map<String, List<String>> addresses) {
         Admin admin = cluster.admin();
         StatusRelay relay =
-                Optional.ofNullable(container.getServiceReference(StatusRelay.class))
-                        .map(container::getService)
+                relays.find()
                         .orElse(null);
         return query(addresses, (group, address) -> status(admin, relay, group, address));
     }

@@ -1,5 +1,6 @@
 package io.waystation.management.core.connect;
 
+import io.waystation.management.Dynamic;
 import io.waystation.controller.admin.ControllerView;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.site.DisasterRecovery;
@@ -9,12 +10,10 @@ import io.waystation.spi.topology.GroupDefinition;
 import io.waystation.spi.topology.NodeInfo;
 import io.waystation.spi.topology.Topology;
 
-import org.osgi.framework.BundleContext;
 
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -22,7 +21,7 @@ import java.util.TreeMap;
  * Finds this site's replicas of the groups that it mirrors or used to mirror. The name servers do
  * not list them, because they refuse clients. Thread-safe; does not block.
  */
-record MirrorReplicas(BundleContext container) {
+public record MirrorReplicas(SiteConfigurations sites, Dynamic<DisasterRecovery> recovery) {
     /**
      * Returns the addresses of the running replicas of each such group.
      *
@@ -31,13 +30,13 @@ record MirrorReplicas(BundleContext container) {
     Map<String, List<String>> addresses(ControllerView view, Set<String> routed) {
         Map<String, List<String>> addresses = new TreeMap<>();
         SiteConfiguration configuration =
-                find(SiteConfigurations.class).map(SiteConfigurations::current).orElse(null);
-        if (configuration != null && !configuration.site().isEmpty()) {
+                sites.current();
+        if ( !configuration.site().isEmpty()) {
             String site = configuration.site();
             view.state().groups().keySet().stream()
                     .filter(group -> !configuration.links(group) && !routed.contains(group.value()))
                     .forEach(group -> addresses.put(group.value(), of(group, view)));
-            find(DisasterRecovery.class)
+            recovery.find()
                     .map(DisasterRecovery::lastStatus)
                     .orElse(List.of())
                     .stream()
@@ -68,9 +67,5 @@ record MirrorReplicas(BundleContext container) {
         return (needsBrackets ? "[" + host + "]" : host)
                 + ":"
                 + node.brokerPort(group.portOffset());
-    }
-
-    private <T> Optional<T> find(Class<T> type) {
-        return Optional.ofNullable(container.getServiceReference(type)).map(container::getService);
     }
 }

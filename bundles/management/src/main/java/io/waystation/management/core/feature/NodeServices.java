@@ -1,5 +1,6 @@
 package io.waystation.management.core.feature;
 
+import io.waystation.management.Dynamic;
 import io.waystation.management.core.rpc.NodeCall;
 import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.spi.alarm.NodeAlarmSource;
@@ -84,6 +85,11 @@ public final class NodeServices implements AutoCloseable {
      */
     public <T> void perUser(Class<T> type, Function<UserServices, T> factory) {
         userFactories.put(type, factory);
+    }
+
+    /** Returns a service of another bundle or component, which need not run now. */
+    public <T> Dynamic<T> dynamic(Class<T> type) {
+        return Dynamic.in(get(BundleContext.class), type);
     }
 
     /** Reports a source's alarms as this node's, until the feature stops. */

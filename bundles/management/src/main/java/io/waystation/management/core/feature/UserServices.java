@@ -1,5 +1,8 @@
 package io.waystation.management.core.feature;
 
+import io.waystation.management.Dynamic;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Parameter;
 import io.waystation.management.ManagementException.Reason;
 
 import java.lang.reflect.Constructor;
@@ -14,7 +17,7 @@ import java.util.stream.Stream;
  *
  * <p>Such a class has one constructor, whose arguments are selected by type. Each is an object of
  * the session, such as its {@code ActionContext}; one of the {@link NodeServices}; another endpoint
- * class; or a record of these.
+ * class; a {@link Dynamic} service; or a record of these.
  */
 public final class UserServices {
     private final NodeServices node;
@@ -78,9 +81,16 @@ public final class UserServices {
         constructor.setAccessible(true);
         try {
             return constructor.newInstance(
-                    Stream.of(constructor.getParameterTypes()).map(this::get).toArray());
+                    Stream.of(constructor.getParameters()).map(this::argument).toArray());
         } catch (ReflectiveOperationException | IllegalStateException e) {
             throw new IllegalStateException("Cannot create " + type.getName(), e);
         }
+    }
+
+    private Object argument(Parameter parameter) {
+        return parameter.getParameterizedType() instanceof ParameterizedType generic
+                        && generic.getRawType() == Dynamic.class
+                ? node.dynamic((Class<?>) generic.getActualTypeArguments()[0])
+                : get(parameter.getType());
     }
 }

@@ -1,5 +1,6 @@
 package io.waystation.management.lifecycle.balancer;
 
+import io.waystation.management.Dynamic;
 import io.waystation.controller.ControllerState;
 import io.waystation.controller.admin.ControllerView;
 import io.waystation.management.ActionContext;
@@ -26,7 +27,6 @@ import io.waystation.spi.site.SiteConfigurations;
 import io.waystation.spi.text.Text;
 import io.waystation.wire.net.Addresses;
 
-import org.osgi.framework.BundleContext;
 
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -43,19 +43,21 @@ public final class LoadBalancer {
     private final NodeSettings settings;
     private final Plugins plugins;
     private final Cluster cluster;
-    private final BundleContext container;
+    private final Controller controller;
+private final SiteConfigurations sites;
+private final Dynamic<DisasterRecovery> recovery;
 
     LoadBalancer(
             ActionContext context,
             NodeSettings settings,
             Plugins plugins,
             Cluster cluster,
-            BundleContext container) {
+            Controller controller, SiteConfigurations sites, Dynamic<DisasterRecovery> recovery) {
         this.context = context;
         this.settings = settings;
         this.plugins = plugins;
         this.cluster = cluster;
-        this.container = container;
+        this.controller = controller; this.sites = sites; this.recovery = recovery;
     }
 
     /**
@@ -92,7 +94,7 @@ public final class LoadBalancer {
 
     private BalancerPlan compute(String bind, boolean proxyProtocol) {
         ControllerState state =
-                new Controller(container)
+                controller
                         .view()
                         .map(ControllerView::state)
                         .filter(each -> !each.topology().isEmpty())
@@ -134,9 +136,7 @@ public final class LoadBalancer {
 
     private OtherSite otherSite(Set<GroupName> groups) {
         SiteConfiguration site =
-                find(SiteConfigurations.class)
-                        .map(SiteConfigurations::current)
-                        .orElse(SiteConfiguration.NONE);
+                sites.current();
         Optional<String> other =
                 site.sites().keySet().stream()
                         .filter(name -> !name.equals(site.site()))
@@ -144,7 +144,7 @@ public final class LoadBalancer {
         if (other.isEmpty()) {
             return OtherSite.NONE;
         }
-        Optional<DisasterRecovery> link = find(DisasterRecovery.class);
+        Optional<DisasterRecovery> link = recovery.find();
         Map<GroupName, List<String>> replicas = new TreeMap<>();
         for (GroupName group : groups) {
             if (site.links(group)) {
@@ -225,9 +225,5 @@ public final class LoadBalancer {
                             layout.omittedGroups()));
         }
         return notes;
-    }
-
-    private <S> Optional<S> find(Class<S> type) {
-        return Optional.ofNullable(container.getServiceReference(type)).map(container::getService);
     }
 }

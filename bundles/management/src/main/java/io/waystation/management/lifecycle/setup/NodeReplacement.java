@@ -17,7 +17,6 @@ import io.waystation.spi.text.Text;
 import io.waystation.spi.topology.NodeInfo;
 import io.waystation.spi.transport.NodeTransport;
 
-import org.osgi.framework.BundleContext;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -35,17 +34,17 @@ public final class NodeReplacement {
     private final TopologyAccess access;
     private final NodeSetup setup;
     private final JoinTokens tokens;
-    private final BundleContext container;
+    private final NodeTransport transport;
 
     /** The join token for the new machine, which expires after a day, and its effects. */
     public record ReplacementToken(String joinToken, List<Step> steps) {}
 
     public NodeReplacement(
-            TopologyAccess access, NodeSetup setup, JoinTokens tokens, BundleContext container) {
+            TopologyAccess access, NodeSetup setup, JoinTokens tokens, NodeTransport transport) {
         this.access = access;
         this.setup = setup;
         this.tokens = tokens;
-        this.container = container;
+        this.transport = transport;
     }
 
     @Endpoint(
@@ -73,7 +72,7 @@ public final class NodeReplacement {
                                                     voter ->
                                                             access.calls()
                                                                     .isReachable(voter.value()))
-                                            .replacing(node, transport().generation(node.id()) + 1);
+                                            .replacing(node, transport.generation(node.id()) + 1);
                             return new ReplacementToken(
                                     tokens.issue(
                                                     JoinTokens.newId(),
@@ -98,7 +97,7 @@ public final class NodeReplacement {
         }
         List<Step> steps = new ArrayList<>(List.of(Kind.TAKE_OVER.with(name, node.zone())));
         List<Text> obstacles = new ArrayList<>();
-        ClusterFeatures features = transport().features();
+        ClusterFeatures features = transport.features();
         if (!features.isEnabled(FeatureLevel.V4)) {
             obstacles.add(features.obstacle(FeatureLevel.V4, "Replacing a node"));
         }
@@ -124,9 +123,5 @@ public final class NodeReplacement {
         }
         steps.add(Kind.REFUSE_FORMER.with(name));
         return new TopologyPlan(steps, obstacles);
-    }
-
-    private NodeTransport transport() {
-        return container.getService(container.getServiceReference(NodeTransport.class));
     }
 }

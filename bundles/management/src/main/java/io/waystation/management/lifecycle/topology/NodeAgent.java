@@ -1,5 +1,6 @@
 package io.waystation.management.lifecycle.topology;
 
+import io.waystation.management.cluster.plugin.InstalledStrategies;
 import io.waystation.management.ManagementException;
 import io.waystation.management.cluster.plugin.StrategyOffer;
 import io.waystation.management.core.rpc.NodeCall;
@@ -7,7 +8,6 @@ import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.management.core.state.LocalSettings;
 import io.waystation.spi.text.Text;
 
-import org.osgi.framework.BundleContext;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -46,17 +46,17 @@ public final class NodeAgent {
     /** The zone and roles that a node will have after its next start. */
     public record Profile(String zone, List<String> roles) {}
 
-    private final BundleContext container;
+    private final InstalledStrategies strategies;
     private final LocalSettings settings;
 
-    public NodeAgent(BundleContext container) {
-        this.container = container;
-        settings = new LocalSettings(container);
+    public NodeAgent(LocalSettings settings, InstalledStrategies strategies) {
+        this.strategies = strategies;
+        this.settings = settings;
     }
 
     public void serve(NodeCalls calls) {
         calls.serve(PROBE, this::probe);
-        calls.serve(STRATEGIES, _ -> new Offers(StrategyOffer.installedIn(container)));
+        calls.serve(STRATEGIES, _ -> new Offers(strategies.list()));
         calls.serve(CONFIGURE, this::configure);
     }
 
@@ -91,7 +91,7 @@ public final class NodeAgent {
                                     Text.of(e))
                             .at("port"));
         }
-        List<StrategyOffer> offers = StrategyOffer.installedIn(container);
+        List<StrategyOffer> offers = strategies.list();
         Optional<StrategyOffer> offer =
                 offers.stream().filter(each -> each.name().equals(probe.strategy())).findFirst();
         if (!probe.strategy().isEmpty() && offer.isEmpty()) {
@@ -100,7 +100,7 @@ public final class NodeAgent {
                                     "STRATEGY_UNKNOWN",
                                     "strategy {0} is not one of {1}",
                                     probe.strategy(),
-                                    StrategyOffer.namesIn(container))
+                                    strategies.names())
                             .at("strategy"));
         }
         if (offer.filter(each -> !each.isUsable()).isPresent()) {

@@ -1,5 +1,7 @@
 package io.waystation.management.lifecycle.topology;
 
+import io.waystation.management.cluster.plugin.InstalledStrategies;
+import io.waystation.management.core.state.LocalSettings;
 import io.waystation.management.core.feature.ManagementFeature;
 import io.waystation.management.core.feature.NodeServices;
 import io.waystation.management.core.operation.OperationLedger;
@@ -9,7 +11,6 @@ import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.management.core.state.Controller;
 import io.waystation.spi.topology.ClusterTopology;
 
-import org.osgi.framework.BundleContext;
 
 import java.util.List;
 
@@ -23,7 +24,7 @@ public final class TopologyFeature implements ManagementFeature {
 
     @Override
     public void start(NodeServices node) {
-        new NodeAgent(node.get(BundleContext.class)).serve(node.get(NodeCalls.class));
+        new NodeAgent(node.get(LocalSettings.class), node.get(InstalledStrategies.class)).serve(node.get(NodeCalls.class));
         OperationLedger operations = node.get(OperationLedger.class);
         ClusterTopology topology = node.get(ClusterTopology.class);
         operations.define(

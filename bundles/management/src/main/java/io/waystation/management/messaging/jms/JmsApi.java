@@ -95,14 +95,6 @@ public record JmsApi(JmsManagement jms) {
     }
 
     @Endpoint(
-            route = "GET /jms/topics/{name}/subscriptions",
-            action = "SEE_JMS",
-            summary = "Lists the subscriptions to a topic")
-    List<JmsSubscription> subscriptionsOf(String name) {
-        return jms.subscriptions(name);
-    }
-
-    @Endpoint(
             route = "POST /jms/{kinds}/{name}/messages",
             action = "SEND_JMS_MESSAGE",
             summary = "Sends a text message to a queue, which may be new, or to an existing topic")
@@ -144,14 +136,6 @@ public record JmsApi(JmsManagement jms) {
     }
 
     @Endpoint(
-            route = "GET /jms/queues/{name}/messages",
-            action = "SEE_MESSAGES",
-            summary = "Returns a page of a queue")
-    JmsMessage.Page browse(String name, @Default("") String selector, @Default("") String cursor) {
-        return jms.browse(name, selector, cursor);
-    }
-
-    @Endpoint(
             route = "POST /jms/queues/{name}/move",
             action = "MOVE_JMS_MESSAGES",
             summary = "Moves messages to another queue")
@@ -165,37 +149,5 @@ public record JmsApi(JmsManagement jms) {
             summary = "Returns dead letters to their origin")
     Affected retry(String name, @Default("") String selector) {
         return new Affected(jms.retry(name, selector));
-    }
-
-    @Endpoint(
-            route = "GET /jms/subscriptions",
-            action = "SEE_JMS",
-            summary = "Lists the subscriptions to JMS topics")
-    List<JmsSubscription> subscriptions() {
-        return jms.subscriptions();
-    }
-
-    @Endpoint(
-            route = "DELETE /jms/subscriptions/{name}",
-            action = "DELETE_JMS_SUBSCRIPTION",
-            summary = "Deletes the durable subscription with this id")
-    void unsubscribe(String name) {
-        jms.unsubscribe(name);
-    }
-
-    @Endpoint(
-            route = "GET /jms/transactions",
-            action = "SEE_JMS",
-            summary = "Lists the XA branches that are in doubt")
-    List<JmsTransaction> transactions() {
-        return jms.transactions();
-    }
-
-    @Endpoint(
-            route = "POST /jms/transactions/{name}/{decision}",
-            action = "RESOLVE_JMS_TRANSACTION",
-            summary = "Decides the XA branch with this xid heuristically, or forgets it")
-    void resolve(String name, JmsTransaction.Decision decision) {
-        jms.resolve(name, decision);
     }
 }

@@ -1,5 +1,7 @@
 package io.waystation.management.messaging.jms;
 
+import io.waystation.management.Endpoint;
+import io.waystation.management.Default;
 import static io.waystation.management.messaging.jms.JmsCalls.request;
 import static io.waystation.management.messaging.jms.JmsCalls.validName;
 import static io.waystation.management.messaging.jms.JmsCalls.withArguments;
@@ -233,7 +235,11 @@ public final class JmsManagement {
      *
      * @param cursor the cursor from the previous page; empty for the first page
      */
-    public JmsMessage.Page browse(String queue, String selector, String cursor) {
+    @Endpoint(
+            route = "GET /jms/queues/{name}/messages",
+            action = "SEE_MESSAGES",
+            summary = "Returns a page of a queue")
+    public JmsMessage.Page browse(String queue, @Default("") String selector, @Default("") String cursor) {
         Predicate<Resource> bodies =
                 context.bodies(
                         Resource.destination(queue),
@@ -309,6 +315,10 @@ public final class JmsManagement {
                                         selector));
     }
 
+    @Endpoint(
+            route = "GET /jms/subscriptions",
+            action = "SEE_JMS",
+            summary = "Lists the subscriptions to JMS topics")
     public List<JmsSubscription> subscriptions() {
         return context.list(
                 SEE_JMS,
@@ -316,6 +326,10 @@ public final class JmsManagement {
                 () -> list(JmsCommand.LIST_SUBSCRIPTIONS, new JmsFields(), JmsSubscription::of));
     }
 
+    @Endpoint(
+            route = "GET /jms/topics/{name}/subscriptions",
+            action = "SEE_JMS",
+            summary = "Lists the subscriptions to a topic")
     public List<JmsSubscription> subscriptions(String topic) {
         // A broker of an earlier release lists the subscriptions of all topics.
         return context
@@ -333,6 +347,10 @@ public final class JmsManagement {
     }
 
     /** Deletes a durable subscription. Fails with CONFLICT while it has consumers. */
+    @Endpoint(
+            route = "DELETE /jms/subscriptions/{name}",
+            action = "DELETE_JMS_SUBSCRIPTION",
+            summary = "Deletes the durable subscription with this id")
     public void unsubscribe(String id) {
         Resource topic =
                 subscriptions().stream()
@@ -353,6 +371,10 @@ public final class JmsManagement {
     }
 
     /** Returns the in-doubt XA transaction branches. */
+    @Endpoint(
+            route = "GET /jms/transactions",
+            action = "SEE_JMS",
+            summary = "Lists the XA branches that are in doubt")
     public List<JmsTransaction> transactions() {
         return context.read(
                 SEE_JMS,
@@ -363,6 +385,10 @@ public final class JmsManagement {
      * Heuristically commits or rolls back an in-doubt XA branch, or forgets a branch that was
      * completed heuristically.
      */
+    @Endpoint(
+            route = "POST /jms/transactions/{name}/{decision}",
+            action = "RESOLVE_JMS_TRANSACTION",
+            summary = "Decides the XA branch with this xid heuristically, or forgets it")
     public void resolve(String xid, JmsTransaction.Decision decision) {
         JmsCommand command =
                 switch (decision) {

@@ -8,7 +8,6 @@ import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.management.core.state.LocalBroker;
 import io.waystation.spi.topology.ClusterTopology;
 
-import org.osgi.framework.BundleContext;
 
 import java.util.List;
 
@@ -29,7 +28,7 @@ public final class QuarantineFeature implements ManagementFeature {
                                 self.roles(),
                                 node.get(Cluster.class),
                                 node.get(ClusterTopology.class),
-                                new LocalBroker(node.get(BundleContext.class))))
+                                node.get(LocalBroker.class)))
                 .serve(node.get(NodeCalls.class));
     }
 }

@@ -11,7 +11,6 @@ import io.waystation.management.core.connect.TopologyGroups;
 import io.waystation.management.messaging.Messages;
 import io.waystation.wire.message.Names;
 
-import org.osgi.framework.BundleContext;
 
 import java.util.List;
 import java.util.function.Predicate;
@@ -23,12 +22,12 @@ public final class Traces {
 
     private final ActionContext context;
     private final Cluster cluster;
-    private final BundleContext container;
+    private final TopologyGroups groups;
 
-    public Traces(ActionContext context, Cluster cluster, BundleContext container) {
+    public Traces(ActionContext context, Cluster cluster, TopologyGroups groups) {
         this.context = context;
         this.cluster = cluster;
-        this.container = container;
+        this.groups = groups;
     }
 
     /**
@@ -68,7 +67,7 @@ public final class Traces {
         }
         TraceSearch search =
                 new TraceSearch(
-                        new Masters(cluster.admin(), new TopologyGroups(container).names()), topic);
+                        new Masters(cluster.admin(), groups.names()), topic);
         return key.isEmpty() ? search.byId(id) : search.byKey(key);
     }
 

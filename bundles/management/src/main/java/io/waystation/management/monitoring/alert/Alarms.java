@@ -55,6 +55,10 @@ public final class Alarms {
     }
 
     /** Returns the occurrences of all active alarms, most urgent first. */
+    @Endpoint(
+            route = "GET /alarms",
+            action = "SEE_CLUSTER",
+            summary = "Lists the active alarms, most urgent first")
     public List<Alarm> list() {
         return context.list(ClusterStatus.SEE_CLUSTER, Alarm::resource, board::list);
     }
@@ -65,6 +69,11 @@ public final class Alarms {
      * @throws ManagementException INVALID if no receiver is configured, FAILED if a receiver or a
      *     recipient does not accept the notification
      */
+    @Endpoint(
+            route = "POST /alarms/test",
+            action = "TEST_NOTIFICATION",
+            summary = "Sends a test notification to every receiver",
+            lenient = true)
     public void sendTestNotification() {
         context.change(
                 TEST_NOTIFICATION,

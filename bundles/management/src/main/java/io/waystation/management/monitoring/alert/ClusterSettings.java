@@ -1,5 +1,6 @@
 package io.waystation.management.monitoring.alert;
 
+import io.waystation.management.Endpoint;
 import io.waystation.controller.KeyValues;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
@@ -36,6 +37,10 @@ public final class ClusterSettings {
      * Returns the effective value of every setting, with {@link Setting#HIDDEN} in place of a
      * secret.
      */
+    @Endpoint(
+            route = "GET /settings",
+            action = "SEE_SETTINGS",
+            summary = "Returns the console settings, without secrets")
     public Map<Setting, String> read() {
         return context.read(
                 SEE_SETTINGS,

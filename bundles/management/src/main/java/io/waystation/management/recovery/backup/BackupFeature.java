@@ -1,12 +1,15 @@
 package io.waystation.management.recovery.backup;
 
+import io.waystation.management.recovery.transfer.SettingsBackup;
+import io.waystation.management.core.state.LocalBroker;
+import io.waystation.management.core.state.KeyValueCache;
+import io.waystation.management.core.auth.ActionGuard;
 import io.waystation.management.core.feature.LocalNode;
 import io.waystation.management.core.feature.ManagementFeature;
 import io.waystation.management.core.feature.NodeServices;
 import io.waystation.management.core.operation.OperationLedger;
 import io.waystation.management.core.state.LocalSettings;
 
-import org.osgi.framework.BundleContext;
 
 import java.time.InstantSource;
 import java.util.List;
@@ -17,16 +20,16 @@ public final class BackupFeature implements ManagementFeature {
 
     @Override
     public List<Class<?>> endpoints() {
-        return List.of(Backups.class, BackupsApi.class);
+        return List.of(Backups.class);
     }
 
     @Override
     public void start(NodeServices node) {
 
         LocalNode self = node.get(LocalNode.class);
-        Map<String, String> settings = new LocalSettings(node.get(BundleContext.class)).inEffect();
-        node.add(new ScratchSpace(self, settings));
-        BackupRuns runs = node.add(new BackupRuns(node));
+        Map<String, String> settings = node.get(LocalSettings.class).inEffect();
+        ScratchSpace scratch = node.add(new ScratchSpace(self, settings));
+        BackupRuns runs = node.add(new BackupRuns(self.data(), node.get(SettingsBackup.class), scratch, node.get(LocalBroker.class), node.get(ActionGuard.class), node.get(KeyValueCache.class), node.get(InstantSource.class)));
         node.add(new NodeExports(runs, self, settings, node.get(InstantSource.class)));
         node.onStop(runs::close);
         node.get(OperationLedger.class)

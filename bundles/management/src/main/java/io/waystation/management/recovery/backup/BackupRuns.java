@@ -5,8 +5,6 @@ import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Rejection;
 import io.waystation.management.core.auth.ActionGuard;
-import io.waystation.management.core.feature.LocalNode;
-import io.waystation.management.core.feature.NodeServices;
 import io.waystation.management.core.state.KeyValueCache;
 import io.waystation.management.core.state.LocalBroker;
 import io.waystation.management.recovery.backup.BackupRun.Kind;
@@ -23,7 +21,6 @@ import io.waystation.spi.store.GroupBackups;
 import io.waystation.spi.text.Text;
 
 import org.jspecify.annotations.Nullable;
-import org.osgi.framework.BundleContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -74,15 +71,14 @@ public final class BackupRuns implements AutoCloseable {
         }
     }
 
-    BackupRuns(NodeServices node) {
-        Path data = node.get(LocalNode.class).data();
-        settings = node.get(SettingsBackup.class);
-        scratch = node.get(ScratchSpace.class);
+    BackupRuns(Path data, SettingsBackup settings, ScratchSpace scratch, LocalBroker broker, ActionGuard guard, KeyValueCache shared, InstantSource clock) {
+        this.settings = settings;
+        this.scratch = scratch;
         history = new NodeRunFile(data);
-        broker = new LocalBroker(node.get(BundleContext.class));
-        guard = node.get(ActionGuard.class);
-        shared = node.get(KeyValueCache.class);
-        clock = node.get(InstantSource.class);
+        this.broker = broker;
+        this.guard = guard;
+        this.shared = shared;
+        this.clock = clock;
         location = new BackupLocationAlarm(data);
         history.list().reversed().stream()
                 .filter(run -> run.kind() == Kind.BACKUP && run.state() == BackupRun.State.DONE)

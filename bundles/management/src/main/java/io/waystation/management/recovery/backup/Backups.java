@@ -1,5 +1,7 @@
 package io.waystation.management.recovery.backup;
 
+import io.waystation.management.Endpoint;
+import io.waystation.management.Default;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
@@ -56,6 +58,10 @@ public final class Backups {
     }
 
     /** Returns the latest 500 backup, verification and restore runs on this node, oldest first. */
+    @Endpoint(
+            route = "GET /backups",
+            action = "SEE_BACKUPS",
+            summary = "Lists the backup runs with their progress, oldest first")
     public List<BackupRun> list() {
         return context.read(SEE_BACKUPS, runs::list);
     }
@@ -65,20 +71,25 @@ public final class Backups {
      * runs in the background, and {@link #list} reports its progress. Each group is written to a
      * subdirectory named after the group.
      *
-     * @param directory an absolute path on this node; the directory must be empty or absent
+     * @param to an absolute path on this node; the directory must be empty or absent
      * @param base an earlier backup of this node, whose unchanged files an incremental backup
      *     shares; empty for a full backup
      * @throws ManagementException INVALID if the backup cannot be created there, NOT_FOUND if this
      *     node has no such group, CONFLICT if another run is in progress
      */
-    public List<BackupRun> create(String group, String directory, String base) {
+    @Endpoint(
+            route = "POST /backups",
+            action = "CREATE_BACKUP",
+            summary = "Starts a backup of one group or all groups into an empty directory",
+            lenient = true)
+    public List<BackupRun> create(@Default(Backups.ALL) String group, @Default("") String to, @Default("") String base) {
         return context.apply(
                 CREATE_BACKUP,
-                new Change(group, "", directory),
+                new Change(group, "", to),
                 () ->
                         runs.begin(
                                 groups(group),
-                                absolute(directory),
+                                absolute(to),
                                 base.isEmpty() ? null : existing(base),
                                 requester()));
     }
@@ -118,16 +129,21 @@ public final class Backups {
      * Starts verifying every file and message of the backups in a directory. It runs in the
      * background, and {@link #list} reports its progress.
      *
-     * @param directory an absolute path on this node: the directory passed to {@link #create}, or
+     * @param folder an absolute path on this node: the directory passed to {@link #create}, or
      *     one of its subdirectories, or a directory of unencrypted cluster backups
      * @throws ManagementException INVALID if the directory holds no backup, CONFLICT if another run
      *     is in progress
      */
-    public List<BackupRun> check(String directory) {
+    @Endpoint(
+            route = "POST /backups/check",
+            action = "CHECK_BACKUP",
+            summary = "Starts verifying the backups in a directory",
+            lenient = true)
+    public List<BackupRun> check(@Default("") String folder) {
         return context.apply(
                 CHECK_BACKUP,
-                new Change(directory, "", ""),
-                () -> runs.check(absolute(directory), requester()));
+                new Change(folder, "", ""),
+                () -> runs.check(absolute(folder), requester()));
     }
 
     private DirectoryBackup find(String directory) {
@@ -137,11 +153,15 @@ public final class Backups {
     /**
      * Previews the effect of restoring a backup on this node.
      *
-     * @param directory the backup's directory, as for {@link #check}
+     * @param folder the backup's directory, as for {@link #check}
      * @throws ManagementException INVALID if the directory holds no backup
      */
-    public RestorePlan previewRestore(String directory) {
-        return context.preview(RESTORE_BACKUP, () -> plan(find(directory).groups()));
+    @Endpoint(
+            route = "GET /backups/restore",
+            action = "RESTORE_BACKUP",
+            summary = "Previews a restore")
+    public RestorePlan previewRestore(String folder) {
+        return context.preview(RESTORE_BACKUP, () -> plan(find(folder).groups()));
     }
 
     private RestorePlan plan(List<StoredBackup> backups) {
@@ -183,21 +203,26 @@ public final class Backups {
      * after the backup moves to the quarantine. {@link #list} reports the outcome after the
      * restart.
      *
-     * @param confirmation the group's name, typed by the operator
+     * @param group the group's name, typed by the operator
      * @throws ManagementException INVALID if a precondition fails or the confirmation does not
      *     match
      */
-    public void restore(String directory, String confirmation) {
+    @Endpoint(
+            route = "POST /backups/restore",
+            action = "RESTORE_BACKUP",
+            summary = "Restores a backup at the next start; 'group' is the confirmation",
+            lenient = true)
+    public void restore(@Default("") String folder, @Default("") String group) {
         context.change(
                 RESTORE_BACKUP,
-                new Change(confirmation, "", directory),
+                new Change(group, "", folder),
                 () -> {
-                    DirectoryBackup source = find(directory);
+                    DirectoryBackup source = find(folder);
                     RestorePlan planned = plan(source.groups());
                     if (!planned.obstacle().isEmpty()) {
                         throw new ManagementException(Reason.INVALID, planned.obstacle());
                     }
-                    if (!planned.group().equals(confirmation)) {
+                    if (!planned.group().equals(group)) {
                         throw Rejection.CONFIRMATION_REQUIRED.exception(planned.group());
                     }
                     // The launcher stages and installs the backup at the next start.

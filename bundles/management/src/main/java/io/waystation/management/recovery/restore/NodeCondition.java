@@ -1,8 +1,6 @@
 package io.waystation.management.recovery.restore;
 
-import io.waystation.management.cluster.plugin.StrategyOffer;
 import io.waystation.management.cluster.settings.GroupDefaults;
-import io.waystation.management.core.state.LocalSettings;
 import io.waystation.spi.store.BackupSettings;
 import io.waystation.spi.text.Text;
 
@@ -37,8 +35,8 @@ record NodeCondition(
      * @param directory the directory that holds the backup; empty for a bucket
      */
     static NodeCondition of(RestoreParts node, String publicKey, String directory) {
-        Map<String, String> settings = new LocalSettings(node.container()).read();
-        List<String> strategies = new ArrayList<>(StrategyOffer.namesIn(node.container()));
+        Map<String, String> settings = node.settings().read();
+        List<String> strategies = new ArrayList<>(node.strategies().names());
         if (!"sync".equals(settings.get("store.flush"))) {
             strategies.remove("raft");
         }

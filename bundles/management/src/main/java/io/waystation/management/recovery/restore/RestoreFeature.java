@@ -1,5 +1,11 @@
 package io.waystation.management.recovery.restore;
 
+import io.waystation.spi.store.BackupTopics;
+import io.waystation.spi.store.BackupRestores;
+import io.waystation.spi.store.BackupArchive;
+import io.waystation.spi.topology.ControllerSeeds;
+import io.waystation.management.cluster.plugin.InstalledStrategies;
+import io.waystation.management.core.state.LocalSettings;
 import io.waystation.management.cluster.RestartCoordinator;
 import io.waystation.management.core.auth.ActionGuard;
 import io.waystation.management.core.connect.Cluster;
@@ -17,7 +23,6 @@ import io.waystation.spi.site.SiteConfigurations;
 import io.waystation.spi.topology.ClusterTopology;
 import io.waystation.spi.transport.NodeTransport;
 
-import org.osgi.framework.BundleContext;
 
 import java.util.List;
 
@@ -34,7 +39,7 @@ public final class RestoreFeature implements ManagementFeature {
 
         RestoreParts parts =
                 new RestoreParts(
-                        node.get(BundleContext.class),
+                        node.get(LocalSettings.class), node.get(InstalledStrategies.class), new RestoreParts.Stores(node.dynamic(BackupArchive.class), node.dynamic(BackupRestores.class), node.dynamic(BackupTopics.class), node.dynamic(ControllerSeeds.class)),
                         node.get(NodeTransport.class),
                         node.get(ClusterTopology.class),
                         node.get(SiteConfigurations.class),

@@ -1,5 +1,11 @@
 package io.waystation.management.recovery.restore;
 
+import io.waystation.management.Dynamic;
+import io.waystation.spi.store.BackupTopics;
+import io.waystation.spi.store.BackupRestores;
+import io.waystation.spi.topology.ControllerSeeds;
+import io.waystation.management.cluster.plugin.InstalledStrategies;
+import io.waystation.management.core.state.LocalSettings;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.cluster.RestartCoordinator;
 import io.waystation.management.core.auth.ActionGuard;
@@ -18,8 +24,6 @@ import io.waystation.spi.topology.ClusterTopology;
 import io.waystation.spi.transport.NodeTransport;
 
 import org.jspecify.annotations.Nullable;
-import org.osgi.framework.BundleContext;
-import org.osgi.framework.ServiceReference;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -33,7 +37,7 @@ import java.util.function.Supplier;
  * @param configuredTarget returns the target of the cluster's backup schedule, if it has one
  */
 public record RestoreParts(
-        BundleContext container,
+        LocalSettings settings, InstalledStrategies strategies, Stores stores,
         NodeTransport transport,
         ClusterTopology topology,
         SiteConfigurations sites,
@@ -47,6 +51,9 @@ public record RestoreParts(
         String clusterName,
         boolean isStandalone,
         Path data) {
+    /** The services of the broker and the controller, which may start later than management. */
+    record Stores(Dynamic<BackupArchive> archive, Dynamic<BackupRestores> restores, Dynamic<BackupTopics> topics, Dynamic<ControllerSeeds> seeds) {}
+
     String self() {
         return transport.self().value();
     }
@@ -75,18 +82,10 @@ public record RestoreParts(
 
     BackupCatalog catalog(BackupTarget target) {
         return new BackupCatalog(
-                target, Outbound.in(shared.current()), service(BackupArchive.class));
+                target, Outbound.in(shared.current()), require(stores.archive));
     }
 
-    <T> T service(Class<T> type) {
-        ServiceReference<T> reference = container.getServiceReference(type);
-        T found = reference == null ? null : container.getService(reference);
-        if (found == null) {
-            throw Reason.FAILED.because(
-                    "RESTORE_NODE_STARTING",
-                    "Node {0} is still starting; retry in a minute",
-                    self());
-        }
-        return found;
+    <T> T require(Dynamic<T> service) {
+        return service.find().orElseThrow(() -> Reason.FAILED.because("RESTORE_NODE_STARTING", "Node {0} is still starting; retry in a minute", self()));
     }
 }

@@ -17,7 +17,6 @@ import io.waystation.spi.store.BackupRestores;
 import io.waystation.spi.store.BackupSettings;
 import io.waystation.spi.store.StagedRestore;
 import io.waystation.spi.text.Text;
-import io.waystation.spi.topology.ControllerSeeds;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -193,7 +192,7 @@ final class Staging implements AutoCloseable {
                                         scratch.resolve("base"),
                                         progress);
                 long position =
-                        node.service(BackupRestores.class)
+                        node.require(node.stores().restores())
                                 .restore(
                                         new BackupRestores.Request(
                                                 backup,
@@ -219,7 +218,7 @@ final class Staging implements AutoCloseable {
         if (node.isStandalone()) {
             return;
         }
-        node.service(ControllerSeeds.class)
+        node.require(node.stores().seeds())
                 .write(
                         content,
                         order.topology(node.topology().current()),

@@ -22,8 +22,6 @@ import io.waystation.management.recovery.backup.repository.DirectoryTrees;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.store.BackupParts;
 import io.waystation.spi.store.BackupRecords;
-import io.waystation.spi.store.BackupRestores;
-import io.waystation.spi.store.BackupTopics;
 import io.waystation.spi.text.Text;
 
 import java.io.UncheckedIOException;
@@ -127,7 +125,7 @@ public final class TopicRestoreJob implements Job {
                     copy.add(
                             group.name(),
                             sink ->
-                                    node.service(BackupTopics.class).stream(
+                                    node.require(node.stores().topics()).stream(
                                             records, input.topic(), sink));
                 } finally {
                     DirectoryTrees.discard(directory);
@@ -172,7 +170,7 @@ public final class TopicRestoreJob implements Job {
                                 directory.resolve(role),
                                 scratch::require,
                                 execution::check);
-        return node.service(BackupRestores.class)
+        return node.require(node.stores().restores())
                 .open(
                         source.apply(choice.backup(), "backup"),
                         choice.base(group).map(base -> source.apply(base, "base")).orElse(null),

@@ -3,10 +3,6 @@ package io.waystation.management.recovery.site;
 import io.waystation.management.ManagementException;
 import io.waystation.management.core.connect.Requests;
 
-import org.jspecify.annotations.Nullable;
-import org.osgi.framework.BundleContext;
-import org.osgi.framework.InvalidSyntaxException;
-import org.osgi.framework.ServiceReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,17 +55,6 @@ public final class Consoles {
         this.self = self;
     }
 
-    /** Returns the URL of this node's console, or null if it has none. */
-    static @Nullable String ownUrl(BundleContext container) {
-        try {
-            ServiceReference<?>[] found =
-                    container.getAllServiceReferences(null, "(waystation.role=console)");
-            return found == null ? null : (String) found[0].getProperty("waystation.endpoint");
-        } catch (InvalidSyntaxException e) {
-            throw new IllegalStateException(e);
-        }
-    }
-
     /** Returns this node's console, as the other nodes list it. */
     public Optional<Console> own() {
         return read(self).stream().findFirst();
@@ -92,7 +77,7 @@ public final class Consoles {
             refresh();
         }
         return Stream.concat(
-                        Stream.ofNullable(ownUrl(local.container())),
+                        local.parts().console().url().stream(),
                         others().stream().map(Console::url))
                 .toList();
     }

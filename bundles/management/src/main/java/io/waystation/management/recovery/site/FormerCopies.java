@@ -1,5 +1,6 @@
 package io.waystation.management.recovery.site;
 
+import io.waystation.management.Dynamic;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.core.rpc.NodeCall;
@@ -14,7 +15,6 @@ import io.waystation.spi.site.SiteGroups;
 import io.waystation.spi.site.SiteRole;
 import io.waystation.spi.text.Text;
 
-import org.osgi.framework.BundleContext;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -95,19 +95,19 @@ public final class FormerCopies {
     }
 
     /** Responds to the other nodes of this site. */
-    public static void serve(NodeCalls calls, BundleContext container) {
+    public static void serve(NodeCalls calls, Dynamic<SiteGroups> groups) {
         calls.serve(
                 LIST,
                 group ->
                         new Copies(
-                                replicas(container, group).stream()
+                                replicas(groups, group).stream()
                                         .flatMap(replica -> describe(replica).stream())
                                         .toList()));
         calls.serve(
                 DETACH,
                 group -> {
                     detach(
-                            replicas(container, group).stream()
+                            replicas(groups, group).stream()
                                     .findFirst()
                                     .orElseThrow(
                                             () ->
@@ -117,9 +117,8 @@ public final class FormerCopies {
                 });
     }
 
-    private static List<SiteGroup> replicas(BundleContext container, String group) {
-        return Optional.ofNullable(container.getServiceReference(SiteGroups.class))
-                .map(container::getService)
+    private static List<SiteGroup> replicas(Dynamic<SiteGroups> groups, String group) {
+        return groups.find()
                 .stream()
                 .flatMap(all -> all.list().stream())
                 .filter(replica -> group.isEmpty() || replica.name().value().equals(group))

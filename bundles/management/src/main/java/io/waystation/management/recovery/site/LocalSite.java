@@ -1,9 +1,10 @@
 package io.waystation.management.recovery.site;
 
+import io.waystation.management.Dynamic;
+import io.waystation.management.core.state.LocalConsole;
 import io.waystation.management.Change;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
-import io.waystation.management.Rejection;
 import io.waystation.management.cluster.rules.NodeRules;
 import io.waystation.management.cluster.rules.SiteRules;
 import io.waystation.management.core.rpc.NodeCall;
@@ -30,7 +31,6 @@ import io.waystation.spi.topology.Topology;
 import io.waystation.spi.transport.NodeTransport;
 
 import org.jspecify.annotations.Nullable;
-import org.osgi.framework.BundleContext;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -56,8 +56,7 @@ import java.util.stream.Stream;
  * @param data this node's data directory
  * @param audit records a change that was adopted from the other site
  */
-public record LocalSite(
-        BundleContext container,
+public record LocalSite(Parts parts,
         NodeCalls calls,
         KeyValueCache shared,
         Path data,
@@ -82,8 +81,7 @@ public record LocalSite(
     public static void serve(
             NodeCalls calls,
             SiteConfigurations configurations,
-            String address,
-            BundleContext container) {
+            String address, LocalConsole console) {
         calls.serve(
                 NODE_STATE,
                 wanted -> {
@@ -95,7 +93,7 @@ public record LocalSite(
                             address,
                             status.appliedRevision(),
                             status.problems(),
-                            Consoles.ownUrl(container));
+                            console.url().orElse(null));
                 });
     }
 
@@ -119,7 +117,7 @@ public record LocalSite(
     /** Returns the sections that this site shares in the given pairing. */
     MirroredSections sections(SiteLedger ledger) {
         return new MirroredSections(
-                Optional.of(new Controller(container)).filter(_ -> !topology().isEmpty()),
+                Optional.of(parts.controller).filter(_ -> !topology().isEmpty()),
                 ledger::configuration,
                 this::sharesBridges);
     }
@@ -174,7 +172,7 @@ public record LocalSite(
     SiteLedger merge(SiteReport other) {
         SiteRules rules = other.dataSettings();
         if (rules != null) {
-            find(NodeRules.class).ifPresent(own -> own.fromOtherSite(rules));
+            parts.rules.find().ifPresent(own -> own.fromOtherSite(rules));
         }
         SiteConfiguration before = ledger().configuration();
         SiteLedger merged =
@@ -256,7 +254,7 @@ public record LocalSite(
                 issuers,
                 problems,
                 consoles,
-                find(NodeRules.class).map(NodeRules::forOtherSite).orElse(null));
+                parts.rules.find().map(NodeRules::forOtherSite).orElse(null));
     }
 
     Optional<NodeState> state(String node, long revision) {
@@ -288,7 +286,7 @@ public record LocalSite(
         Topology topology = topology();
         Stream<GroupName> names =
                 topology.isEmpty()
-                        ? find(SiteGroups.class).stream()
+                        ? parts.groups.find().stream()
                                 .flatMap(all -> all.list().stream())
                                 .map(group -> group.name())
                         : topology.groups().keySet().stream()
@@ -301,15 +299,15 @@ public record LocalSite(
     }
 
     String clusterName() {
-        return new LocalSettings(container).read().getOrDefault("cluster.name", "");
+        return parts.settings.read().getOrDefault("cluster.name", "");
     }
 
     Topology topology() {
-        return require(ClusterTopology.class).current();
+        return parts.topology.current();
     }
 
     Optional<DisasterRecovery> link() {
-        return find(DisasterRecovery.class);
+        return parts.recovery.find();
     }
 
     List<DisasterRecovery.LinkState> links() {
@@ -328,7 +326,7 @@ public record LocalSite(
     }
 
     SiteMessenger messenger() {
-        return find(SiteMessenger.class)
+        return parts.messenger.find()
                 .orElseThrow(
                         () ->
                                 Reason.INVALID.because(
@@ -345,19 +343,11 @@ public record LocalSite(
     }
 
     private SiteConfigurations configurations() {
-        return require(SiteConfigurations.class);
+        return parts.configurations;
     }
 
     private NodeTransport transport() {
-        return require(NodeTransport.class);
-    }
-
-    private <T> T require(Class<T> type) {
-        return find(type).orElseThrow(() -> Rejection.SITE_NOT_READY.exception());
-    }
-
-    private <T> Optional<T> find(Class<T> type) {
-        return Optional.ofNullable(container.getServiceReference(type)).map(container::getService);
+        return parts.transport;
     }
 
     /** Runs work, and turns a refusal into INVALID and any other failure into FAILED. */
@@ -373,4 +363,7 @@ public record LocalSite(
                     e);
         }
     }
+
+    /** The node's services from which the site is observed and changed. */
+    record Parts(NodeTransport transport, ClusterTopology topology, SiteConfigurations configurations, Controller controller, LocalSettings settings, LocalConsole console, Dynamic<NodeRules> rules, Dynamic<SiteGroups> groups, Dynamic<DisasterRecovery> recovery, Dynamic<SiteMessenger> messenger) {}
 }

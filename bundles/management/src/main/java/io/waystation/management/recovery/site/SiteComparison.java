@@ -12,7 +12,6 @@ import io.waystation.spi.settings.catalog.SettingsCatalog;
 import io.waystation.spi.site.SiteConfiguration;
 import io.waystation.spi.tls.TlsAdmin;
 
-import org.osgi.framework.BundleContext;
 
 import java.time.Duration;
 import java.util.List;
@@ -34,11 +33,11 @@ public record SiteComparison(LocalSite local) {
     record NodeValues(Map<String, String> byKey) {}
 
     /** Lets the other nodes of this site ask for this node's values. */
-    public static void serve(NodeCalls calls, BundleContext container, TlsAdmin tls) {
+    public static void serve(NodeCalls calls, LocalSettings settings, TlsAdmin tls) {
         calls.serve(
                 NODE_VALUES,
                 _ -> {
-                    Map<String, String> inEffect = new LocalSettings(container).inEffect();
+                    Map<String, String> inEffect = settings.inEffect();
                     Map<String, String> values = new TreeMap<>();
                     for (Setting each : SettingsCatalog.ownedBy(Owner.INSTALLATION)) {
                         values.put(

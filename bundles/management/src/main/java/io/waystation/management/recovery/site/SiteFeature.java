@@ -1,5 +1,14 @@
 package io.waystation.management.recovery.site;
 
+import io.waystation.spi.site.SiteMessenger;
+import io.waystation.management.core.state.Controller;
+import io.waystation.spi.site.SiteGroups;
+import io.waystation.spi.site.DisasterRecovery;
+import io.waystation.spi.topology.ClusterTopology;
+import io.waystation.management.core.state.LocalConsole;
+import io.waystation.management.cluster.rules.NodeRules;
+import io.waystation.management.core.state.LocalSettings;
+import io.waystation.spi.transport.NodeTransport;
 import io.waystation.management.core.auth.ActionGuard;
 import io.waystation.management.core.feature.LocalNode;
 import io.waystation.management.core.feature.ManagementFeature;
@@ -10,7 +19,6 @@ import io.waystation.management.core.state.KeyValueCache;
 import io.waystation.management.recovery.transfer.SiteSettings;
 import io.waystation.spi.site.SiteConfigurations;
 
-import org.osgi.framework.BundleContext;
 
 import java.util.List;
 
@@ -29,7 +37,7 @@ public final class SiteFeature implements ManagementFeature {
         LocalSite site =
                 node.add(
                         new LocalSite(
-                                node.get(BundleContext.class),
+                                parts(node),
                                 node.get(NodeCalls.class),
                                 node.get(KeyValueCache.class),
                                 node.get(LocalNode.class).data(),
@@ -50,5 +58,9 @@ public final class SiteFeature implements ManagementFeature {
                                     ? List.of()
                                     : List.of(change.asOperation());
                         });
+    }
+
+    private static LocalSite.Parts parts(NodeServices node) {
+        return new LocalSite.Parts(node.get(NodeTransport.class), node.get(ClusterTopology.class), node.get(SiteConfigurations.class), node.get(Controller.class), node.get(LocalSettings.class), node.get(LocalConsole.class), node.dynamic(NodeRules.class), node.dynamic(SiteGroups.class), node.dynamic(DisasterRecovery.class), node.dynamic(SiteMessenger.class));
     }
 }

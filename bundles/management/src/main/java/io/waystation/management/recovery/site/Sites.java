@@ -1,5 +1,6 @@
 package io.waystation.management.recovery.site;
 
+import io.waystation.management.Dynamic;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
@@ -13,8 +14,6 @@ import io.waystation.spi.WaystationException;
 import io.waystation.spi.site.DisasterRecovery;
 import io.waystation.spi.text.Text;
 
-import org.osgi.framework.BundleContext;
-import org.osgi.framework.ServiceReference;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +36,7 @@ public final class Sites {
     public static final Action RESEED_MIRROR = Action.of("RESEED_MIRROR", Role.OPERATOR);
 
     private final ActionContext context;
-    private final BundleContext container;
+    private final Dynamic<DisasterRecovery> recovery;
 
     /**
      * The state of one broker group's disaster-recovery link, copied from {@link
@@ -148,9 +147,9 @@ public final class Sites {
             boolean reachable,
             List<String> masterOf) {}
 
-    public Sites(ActionContext context, BundleContext container) {
+    public Sites(ActionContext context, Dynamic<DisasterRecovery> recovery) {
         this.context = context;
-        this.container = container;
+        this.recovery = recovery;
     }
 
     /**
@@ -158,10 +157,14 @@ public final class Sites {
      * fail with NOT_FOUND.
      */
     public boolean isLinked() {
-        return container.getServiceReference(DisasterRecovery.class) != null;
+        return recovery.find().isPresent();
     }
 
     /** Returns the state of the disaster-recovery link for each broker group. */
+    @Endpoint(
+            route = "GET /dr",
+            action = "SEE_SITES",
+            summary = "Lists the DR link of each broker group")
     public List<Link> status() {
         return context.read(
                 SEE_SITES, () -> withLink(link -> link.reports().stream().map(Link::of).toList()));
@@ -171,21 +174,29 @@ public final class Sites {
      * Makes a site the primary without losing messages. Applies to one broker group, or to all if
      * {@code group} is empty.
      */
-    public List<Report> switchover(String site, String group) {
-        return move(SWITCH_OVER, site, group, (link, name) -> link.switchover(name, site));
+    @Endpoint(
+            route = "POST /dr/switchover",
+            action = "SWITCH_OVER",
+            summary = "Moves the primary role of one group or all groups without loss")
+    public List<Report> switchover(@Default("") String to, @Default("") String group) {
+        return move(SWITCH_OVER, to, group, (link, name) -> link.switchover(name, to));
     }
 
     /**
      * Previews a {@link #failover}, based on the state that the disaster-recovery link last polled.
      */
-    public List<FailoverPreview> previewFailover(String site, String group) {
+    @Endpoint(
+            route = "GET /dr/failover",
+            action = "FAIL_OVER",
+            summary = "Previews what a failover keeps and loses")
+    public List<FailoverPreview> previewFailover(@Default("") String to, @Default("") String group) {
         return context.preview(
                 FAIL_OVER,
                 () ->
                         withLink(
                                 link ->
                                         groups(link.lastStatus(), group).stream()
-                                                .map(name -> link.previewFailover(name, site))
+                                                .map(name -> link.previewFailover(name, to))
                                                 .map(FailoverPreview::of)
                                                 .toList()));
     }
@@ -217,8 +228,12 @@ public final class Sites {
      * Promotes the mirror at a site to primary. Applies to one broker group, or to all if {@code
      * group} is empty.
      */
-    public List<Report> failover(String site, String group) {
-        return move(FAIL_OVER, site, group, (link, name) -> link.failover(name, site));
+    @Endpoint(
+            route = "POST /dr/failover",
+            action = "FAIL_OVER",
+            summary = "Promotes the mirror of one group or all groups")
+    public List<Report> failover(@Default("") String to, @Default("") String group) {
+        return move(FAIL_OVER, to, group, (link, name) -> link.failover(name, to));
     }
 
     /** Starts replacing the mirror of a group with a snapshot of its primary. */
@@ -332,10 +347,7 @@ public final class Sites {
     }
 
     private <T> T withLink(Function<DisasterRecovery, T> work) {
-        ServiceReference<DisasterRecovery> reference =
-                container.getServiceReference(DisasterRecovery.class);
-        DisasterRecovery link = reference == null ? null : container.getService(reference);
-        if (reference == null || link == null) {
+        DisasterRecovery link = recovery.find().orElse(null); if (link == null) {
             throw Reason.NOT_FOUND.because(
                     "NO_LINK",
                     "No DR link runs on this node. Pair two sites with 'waystation dr pair'. If"
@@ -346,8 +358,6 @@ public final class Sites {
             return work.apply(link);
         } catch (WaystationException e) {
             throw failure(Text.of(e), e);
-        } finally {
-            container.ungetService(reference);
         }
     }
 

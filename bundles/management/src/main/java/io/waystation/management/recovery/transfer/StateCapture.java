@@ -1,5 +1,6 @@
 package io.waystation.management.recovery.transfer;
 
+import io.waystation.management.Dynamic;
 import static io.waystation.management.core.state.JsonMappers.LENIENT;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
@@ -58,7 +59,8 @@ public final class StateCapture {
     private final SiteConfigurations sites;
     private final NodeCalls calls;
     private final LocalSettings settings;
-    private final Path data;
+    private final Dynamic<NodeRules> rules;
+private final Path data;
 
     /** Creates the service, and starts responding to the other nodes. */
     public StateCapture(
@@ -66,8 +68,8 @@ public final class StateCapture {
             ClusterTopology topology,
             SiteConfigurations sites,
             NodeCalls calls,
-            LocalSettings settings,
-            Path data) {
+            LocalSettings settings, Dynamic<NodeRules> rules, Path data) {
+this.rules = rules;
         this.transport = transport;
         this.topology = topology;
         this.sites = sites;
@@ -136,7 +138,7 @@ public final class StateCapture {
     /** Omits what the logs hold, because a restore must not override that with a file's value. */
     private Map<String, String> groupDefaults() {
         Map<String, String> defaults = GroupDefaults.of(settings.read());
-        if (NodeRules.in(settings.context()).filter(NodeRules::areStored).isPresent()) {
+        if (rules.find().filter(NodeRules::areStored).isPresent()) {
             defaults.keySet().removeIf(option -> SettingsCatalog.ownerOf(option) == Owner.DATA);
         }
         return defaults;

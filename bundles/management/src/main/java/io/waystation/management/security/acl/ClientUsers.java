@@ -1,5 +1,6 @@
 package io.waystation.management.security.acl;
 
+import io.waystation.management.Endpoint;
 import io.waystation.client.Admin;
 import io.waystation.controller.KeyValues;
 import io.waystation.management.Action;
@@ -114,12 +115,20 @@ public final class ClientUsers {
     }
 
     /** Returns all client users, sorted by access key. */
+    @Endpoint(
+            route = "GET /client-users",
+            action = "SEE_CLIENT_USERS",
+            summary = "Lists the client users and their permissions")
     public List<ClientUser> list() {
         return context.read(
                 SEE_CLIENT_USERS, () -> StoredClientUsers.visibleUsers(shared.current().values()));
     }
 
     /** Returns whether access control is on, and which clients it rejects or would reject. */
+    @Endpoint(
+            route = "GET /access-control",
+            action = "SWITCH_ACCESS_CONTROL",
+            summary = "Returns whether access control is on, and which clients it would reject")
     public AccessControl accessControl() {
         return context.preview(
                 SWITCH_ACCESS_CONTROL,
@@ -239,6 +248,10 @@ public final class ClientUsers {
      *
      * @throws ManagementException NOT_FOUND if the user has none
      */
+    @Endpoint(
+            route = "DELETE /client-users/{name}/previous-key",
+            action = "RETIRE_CLIENT_KEY",
+            summary = "Invalidates the previous secret key")
     public void retire(String accessKey) {
         context.change(
                 RETIRE_CLIENT_KEY,
@@ -250,6 +263,10 @@ public final class ClientUsers {
      * Returns the users whose previous secret key is valid, sorted by access key. Each lists only
      * the latest client of each node.
      */
+    @Endpoint(
+            route = "GET /key-rotations",
+            action = "SEE_CLIENT_USERS",
+            summary = "Lists the client users whose previous secret key is valid, and its last use")
     public List<KeyRotation> rotations() {
         return context.read(
                 SEE_CLIENT_USERS,
@@ -263,6 +280,10 @@ public final class ClientUsers {
      *
      * @throws ManagementException NOT_FOUND if the user has no valid previous key
      */
+    @Endpoint(
+            route = "GET /client-users/{name}/previous-key",
+            action = "SEE_CLIENT_USERS",
+            summary = "Returns the expiry of the previous secret key, and the clients that use it")
     public KeyRotation rotation(String accessKey) {
         return context.read(
                 SEE_CLIENT_USERS,
@@ -306,6 +327,11 @@ public final class ClientUsers {
      *
      * @throws ManagementException INVALID if it is the last user and access control is on
      */
+    @Endpoint(
+            route = "DELETE /client-users/{name}",
+            action = "REMOVE_CLIENT_USER",
+            summary = "Deletes a client user",
+            lenient = true)
     public void remove(String accessKey) {
         context.change(
                 REMOVE_CLIENT_USER,

@@ -35,14 +35,6 @@ public record ClientUsersApi(ClientUsers users) {
     }
 
     @Endpoint(
-            route = "GET /client-users",
-            action = "SEE_CLIENT_USERS",
-            summary = "Lists the client users and their permissions")
-    List<ClientUser> list() {
-        return users.list();
-    }
-
-    @Endpoint(
             route = "POST /client-users",
             action = "ADD_CLIENT_USER",
             summary = "Creates a client user and returns its secret key, once",
@@ -88,30 +80,6 @@ public record ClientUsersApi(ClientUsers users) {
     }
 
     @Endpoint(
-            route = "GET /key-rotations",
-            action = "SEE_CLIENT_USERS",
-            summary = "Lists the client users whose previous secret key is valid, and its last use")
-    List<KeyRotation> rotations() {
-        return users.rotations();
-    }
-
-    @Endpoint(
-            route = "GET /client-users/{name}/previous-key",
-            action = "SEE_CLIENT_USERS",
-            summary = "Returns the expiry of the previous secret key, and the clients that use it")
-    KeyRotation rotation(String name) {
-        return users.rotation(name);
-    }
-
-    @Endpoint(
-            route = "DELETE /client-users/{name}/previous-key",
-            action = "RETIRE_CLIENT_KEY",
-            summary = "Invalidates the previous secret key")
-    void retire(String name) {
-        users.retire(name);
-    }
-
-    @Endpoint(
             route = "POST /client-users/{name}",
             action = "CHANGE_CLIENT_USER",
             summary = "Changes the named permissions; an empty string removes one",
@@ -130,23 +98,6 @@ public record ClientUsersApi(ClientUsers users) {
                         merge(seen.groups(), groups));
         users.change(seen, wanted);
         return wanted;
-    }
-
-    @Endpoint(
-            route = "DELETE /client-users/{name}",
-            action = "REMOVE_CLIENT_USER",
-            summary = "Deletes a client user",
-            lenient = true)
-    void remove(String name) {
-        users.remove(name);
-    }
-
-    @Endpoint(
-            route = "GET /access-control",
-            action = "SWITCH_ACCESS_CONTROL",
-            summary = "Returns whether access control is on, and which clients it would reject")
-    AccessControl accessControl() {
-        return users.accessControl();
     }
 
     @Endpoint(

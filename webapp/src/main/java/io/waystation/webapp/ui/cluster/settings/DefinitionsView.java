@@ -112,7 +112,7 @@ public final class DefinitionsView extends ConsoleView {
     }
 
     private void run(byte[] file, boolean isPreview, Consumer<List<DefinitionChange>> then) {
-        Definitions definitions = operator().definitions();
+        Definitions definitions = operator().feature(Definitions.class);
         List<DefinitionChange> result = new ArrayList<>();
         show(getTranslation("definitions.working"), List.of());
         inBackground(
@@ -155,7 +155,7 @@ public final class DefinitionsView extends ConsoleView {
 
     @Override
     public void refresh() {
-        Definitions definitions = operator().definitions();
+        Definitions definitions = operator().feature(Definitions.class);
         download.setHref(event -> export(definitions, event));
         show("", List.of());
     }

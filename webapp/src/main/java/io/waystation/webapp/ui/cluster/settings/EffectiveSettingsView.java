@@ -1,5 +1,6 @@
 package io.waystation.webapp.ui.cluster.settings;
 
+import io.waystation.management.cluster.settings.EffectiveSettings;
 import com.vaadin.flow.component.grid.GridVariant;
 import com.vaadin.flow.component.html.Paragraph;
 import com.vaadin.flow.router.Route;
@@ -44,7 +45,7 @@ public final class EffectiveSettingsView extends LiveView<Report> {
 
     @Override
     public Report fetch(Operator operator) {
-        return operator.effectiveSettings().read();
+        return operator.feature(EffectiveSettings.class).read();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.waystation.webapp.ui.cluster.settings;
 
+import io.waystation.management.lifecycle.setup.NodeSetup;
 import com.vaadin.flow.component.html.Paragraph;
 import com.vaadin.flow.router.BeforeEnterEvent;
 import com.vaadin.flow.router.Route;
@@ -47,7 +48,7 @@ public final class GroupSettingsView extends LiveView<List<SettingState>> {
 
     @Override
     public List<SettingState> fetch(Operator operator) {
-        return operator.setup().isStandalone() ? List.of() : operator.groupSettings().read();
+        return operator.feature(NodeSetup.class).isStandalone() ? List.of() : operator.feature(GroupSettings.class).read();
     }
 
     @Override
@@ -79,7 +80,7 @@ public final class GroupSettingsView extends LiveView<List<SettingState>> {
 
     private void preview(List<String> groups, Map<String, String> options) {
         Map<String, String> changes = GroupSettings.changes(groups, options);
-        ConfigurationPlan plan = operator().configuration().plan(changes);
+        ConfigurationPlan plan = operator().feature(ClusterConfiguration.class).plan(changes);
         List<ChangePreview.Row> rows = new ArrayList<>();
         for (Difference change : plan.changes()) {
             Declaration option =
@@ -99,7 +100,7 @@ public final class GroupSettingsView extends LiveView<List<SettingState>> {
                         "button.save",
                         () -> {
                             long unused =
-                                    operator().configuration().change(plan.seenRevision(), changes);
+                                    operator().feature(ClusterConfiguration.class).change(plan.seenRevision(), changes);
                         });
     }
 

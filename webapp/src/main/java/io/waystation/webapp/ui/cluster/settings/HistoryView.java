@@ -1,5 +1,6 @@
 package io.waystation.webapp.ui.cluster.settings;
 
+import io.waystation.management.lifecycle.setup.NodeSetup;
 import com.vaadin.flow.component.Component;
 import com.vaadin.flow.component.grid.Grid;
 import com.vaadin.flow.component.html.Paragraph;
@@ -100,12 +101,12 @@ public final class HistoryView extends ConsoleView {
         difference.setItems(
                 from.getValue() == null || to.getValue() == null
                         ? List.of()
-                        : operator().configuration().difference(from.getValue(), to.getValue()));
+                        : operator().feature(ClusterConfiguration.class).difference(from.getValue(), to.getValue()));
     }
 
     private void previewRollBack(ConfigurationRevision selected) {
         long revision = selected.number();
-        ConfigurationPlan plan = operator().configuration().planRollBack(revision);
+        ConfigurationPlan plan = operator().feature(ClusterConfiguration.class).planRollBack(revision);
         Grid<Difference> preview = differences("preview");
         preview.setItems(plan.changes());
         new Form(this, getTranslation("configuration.rollBack", Long.toString(revision)))
@@ -120,7 +121,7 @@ public final class HistoryView extends ConsoleView {
                         () -> {
                             long unused =
                                     operator()
-                                            .configuration()
+                                            .feature(ClusterConfiguration.class)
                                             .rollBack(plan.seenRevision(), revision);
                         });
     }
@@ -128,9 +129,9 @@ public final class HistoryView extends ConsoleView {
     @Override
     public void refresh() {
         List<ConfigurationRevision> revisions =
-                operator().setup().isStandalone()
+                operator().feature(NodeSetup.class).isStandalone()
                         ? List.of()
-                        : operator().configuration().history();
+                        : operator().feature(ClusterConfiguration.class).history();
         history.deselectAll();
         rows.show(revisions);
         // Include the revision before the oldest retained one, so that the oldest change can be

@@ -75,10 +75,10 @@ public final class NodeSettingsView extends LiveView<NodeSettingsView.Data> {
 
     @Override
     public Data fetch(Operator operator) {
-        List<String> nodes = operator.nodeSettings().nodes();
-        NodeSettingsReport report = operator.nodeSettings().read(node.selection());
+        List<String> nodes = operator.feature(NodeSettings.class).nodes();
+        NodeSettingsReport report = operator.feature(NodeSettings.class).read(node.selection());
         try {
-            return new Data(nodes, report, operator.rollingUpgrades().settingsStatus(), Text.EMPTY);
+            return new Data(nodes, report, operator.feature(RollingUpgrades.class).settingsStatus(), Text.EMPTY);
         } catch (ManagementException e) {
             return new Data(nodes, report, null, e.text());
         }
@@ -148,7 +148,7 @@ public final class NodeSettingsView extends LiveView<NodeSettingsView.Data> {
 
     private void preview(Map<String, String> changes) {
         List<String> nodes = node.selection();
-        SettingsPlan plan = operator().nodeSettings().preview(nodes, changes);
+        SettingsPlan plan = operator().feature(NodeSettings.class).preview(nodes, changes);
         ChangePreview.of(
                         this,
                         "rolling.node",
@@ -158,7 +158,7 @@ public final class NodeSettingsView extends LiveView<NodeSettingsView.Data> {
                 .open(
                         "button.save",
                         () -> {
-                            SettingsPlan unused = operator().nodeSettings().save(nodes, changes);
+                            SettingsPlan unused = operator().feature(NodeSettings.class).save(nodes, changes);
                         });
     }
 
@@ -179,7 +179,7 @@ public final class NodeSettingsView extends LiveView<NodeSettingsView.Data> {
     }
 
     private void confirmRestart() {
-        RollingUpgrades restarts = operator().rollingUpgrades();
+        RollingUpgrades restarts = operator().feature(RollingUpgrades.class);
         RollingPanel.confirm(
                 this,
                 "button.apply-settings",

@@ -47,7 +47,7 @@ public final class RepairForm {
         this.view = view;
         this.buttonKey = buttonKey;
         this.isRunning = isRunning;
-        this.resilience = view.operator().resilience();
+        this.resilience = view.operator().feature(Resilience.class);
         this.operations = view.operator().feature(Operations.class);
     }
 

@@ -93,7 +93,7 @@ public final class ResiliencePanel extends HorizontalLayout {
     private void poll(UI ui, Operator operator, AtomicBoolean isActive) {
         try {
             while (isActive.get()) {
-                ResilienceReport result = operator.resilience().check();
+                ResilienceReport result = operator.feature(Resilience.class).check();
                 boolean mayRepair = operator.may(Resilience.REPAIR_CLUSTER);
                 boolean maySpread = operator.may(ClusterSpread.SPREAD_CLUSTER);
                 Future<?> unused = ui.access(() -> show(result, mayRepair, maySpread));

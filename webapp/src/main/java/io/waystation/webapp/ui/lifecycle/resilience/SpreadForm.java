@@ -11,7 +11,7 @@ import java.util.Set;
 /** A dialog that spreads the selected topics over three broker groups. */
 record SpreadForm(ConsoleView view) {
     void open() {
-        ClusterSpread spread = view.operator().clusterSpread();
+        ClusterSpread spread = view.operator().feature(ClusterSpread.class);
         MultiSelectComboBox<String> field =
                 new MultiSelectComboBox<>(view.getTranslation("topology.topics"));
         field.setId("topics");

@@ -103,7 +103,7 @@ public final class AddNodeView extends LiveView<AddNodeView.Data> {
     @Override
     public Data fetch(Operator operator) {
         boolean wasRepairing = isRepairing.get();
-        GrowthProgress growth = operator.resilience().growth();
+        GrowthProgress growth = operator.feature(Resilience.class).growth();
         return new Data(
                 growth,
                 growth.stage() == Stage.RESILIENT ? operator.status().nameServers() : "",

@@ -1,5 +1,6 @@
 package io.waystation.webapp.ui.lifecycle.setup;
 
+import io.waystation.management.lifecycle.setup.NodeSetup;
 import com.vaadin.flow.component.button.Button;
 import com.vaadin.flow.component.html.Div;
 import com.vaadin.flow.component.html.ListItem;
@@ -68,12 +69,12 @@ public final class JoinTokenPanel extends Div {
         show(
                 expires
                         ? tokens.create(JoinTokens.DEFAULT_MINUTES).joinToken()
-                        : view.operator().setup().createJoinToken());
+                        : view.operator().feature(NodeSetup.class).createJoinToken());
     }
 
     private void show(String joinToken) {
         token.setValue(joinToken);
-        NodeChoice own = view.operator().setup().current();
+        NodeChoice own = view.operator().feature(NodeSetup.class).current();
         loopback.setText(getTranslation("growth.loopback", own.address()));
         loopback.setVisible(own.staysOnLoopback());
         copy.reset();

@@ -56,7 +56,7 @@ final class SecurityProposal extends VerticalLayout {
                         && !desired.joins()
                         && operator.may(TlsActions.SET_TLS_MODE)
                         && operator.may(ClientUsers.SWITCH_ACCESS_CONTROL));
-        needsUser = isVisible() && operator.clientUsers().list().isEmpty();
+        needsUser = isVisible() && operator.feature(ClientUsers.class).list().isEmpty();
         showKeys();
     }
 
@@ -72,14 +72,14 @@ final class SecurityProposal extends VerticalLayout {
      */
     void apply(Operator operator) {
         if (isVisible() && tls.getValue()) {
-            operator.tls().setMode(TlsPolicy.ENFORCING.label());
+            operator.feature(TlsActions.class).setMode(TlsPolicy.ENFORCING.label());
         }
         if (isVisible() && accessControl.getValue()) {
             if (needsUser) {
-                operator.clientUsers().add(FIRST_USER, secretKey);
+                operator.feature(ClientUsers.class).add(FIRST_USER, secretKey);
                 needsUser = false;
             }
-            operator.clientUsers().switchAccessControl(true);
+            operator.feature(ClientUsers.class).switchAccessControl(true);
         }
     }
 }

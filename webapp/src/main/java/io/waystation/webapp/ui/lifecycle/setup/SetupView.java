@@ -1,5 +1,6 @@
 package io.waystation.webapp.ui.lifecycle.setup;
 
+import io.waystation.management.lifecycle.setup.NodeSetup;
 import com.vaadin.flow.component.Key;
 import com.vaadin.flow.component.Text;
 import com.vaadin.flow.component.button.Button;
@@ -97,7 +98,7 @@ public final class SetupView extends VerticalLayout
                                     name.getValue(),
                                     password.getValue(),
                                     CurrentUser.remoteAddress()));
-            boolean isStandalone = CurrentUser.operator().setup().isStandalone();
+            boolean isStandalone = CurrentUser.operator().feature(NodeSetup.class).isStandalone();
             getUI().ifPresent(ui -> ui.navigate(isStandalone ? "guide" : "welcome"));
         } catch (ManagementException e) {
             if (e.reason() == ManagementException.Reason.WRONG_SECRET) {

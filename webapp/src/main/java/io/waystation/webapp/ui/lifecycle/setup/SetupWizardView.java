@@ -1,5 +1,7 @@
 package io.waystation.webapp.ui.lifecycle.setup;
 
+import io.waystation.management.lifecycle.setup.NodeSetup;
+import io.waystation.management.monitoring.alert.ClusterSettings;
 import com.vaadin.flow.component.Component;
 import com.vaadin.flow.component.Key;
 import com.vaadin.flow.component.UI;
@@ -117,12 +119,12 @@ public final class SetupWizardView extends ConsoleView {
 
     @Override
     public void refresh() {
-        loaded = operator().setup().current();
+        loaded = operator().feature(NodeSetup.class).current();
         displayName.setValue(savedDisplayName());
         node.name.setValue(loaded.name());
         node.zone.setValue(loaded.zone());
         node.address.setValue(loaded.address());
-        List<String> addresses = operator().setup().networkAddresses();
+        List<String> addresses = operator().feature(NodeSetup.class).networkAddresses();
         node.address.setHelperText(
                 getTranslation(
                         "guide.addressHelp",
@@ -146,7 +148,7 @@ public final class SetupWizardView extends ConsoleView {
      */
     private void show(int target) {
         if (target == steps.size() - 1) {
-            Map<String, String> changed = operator().setup().preview(choice());
+            Map<String, String> changed = operator().feature(NodeSetup.class).preview(choice());
             changes.setText(
                     changed.entrySet().stream()
                             .map(each -> each.getKey() + " = " + each.getValue())
@@ -195,7 +197,7 @@ public final class SetupWizardView extends ConsoleView {
     private boolean checkFields() {
         Set<SetupCheck> checks =
                 step == 0 ? Set.of(SetupCheck.NAME, SetupCheck.ZONE) : node.checks();
-        boolean isValid = node.accept(operator().setup().check(choice(), checks));
+        boolean isValid = node.accept(operator().feature(NodeSetup.class).check(choice(), checks));
         if (node.name.isInvalid() || node.zone.isInvalid()) {
             show(0);
         }
@@ -203,7 +205,7 @@ public final class SetupWizardView extends ConsoleView {
     }
 
     private String savedDisplayName() {
-        return operator().settings().read().getOrDefault(Setting.DISPLAY_NAME, "");
+        return operator().feature(ClusterSettings.class).read().getOrDefault(Setting.DISPLAY_NAME, "");
     }
 
     /** Saves the name at once, because it needs no restart. Returns false if it is refused. */
@@ -214,7 +216,7 @@ public final class SetupWizardView extends ConsoleView {
                 || attempt(
                         () ->
                                 operator()
-                                        .settings()
+                                        .feature(ClusterSettings.class)
                                         .change(Map.of(), Map.of(Setting.DISPLAY_NAME, name)),
                         e -> ErrorMessages.show(displayName, ErrorMessages.text(this, e)));
     }
@@ -222,7 +224,7 @@ public final class SetupWizardView extends ConsoleView {
     private void advance() {
         if (willWriteSettings()) {
             security.apply(operator());
-            operator().setup().apply(choice());
+            operator().feature(NodeSetup.class).apply(choice());
             RestartScreen.restartNode(this, createsCluster ? AddNodeView.PATH : "welcome");
         } else if (step == steps.size() - 1) {
             leave();

@@ -1,5 +1,6 @@
 package io.waystation.webapp.ui.lifecycle.setup;
 
+import io.waystation.management.lifecycle.setup.NodeSetup;
 import com.vaadin.flow.component.html.Paragraph;
 import com.vaadin.flow.router.Route;
 
@@ -45,7 +46,7 @@ public final class WelcomeView extends ConsoleView {
                 () ->
                         sent.setText(
                                 getTranslation(
-                                        "messages.sent", operator().messages().send(HELLO))));
+                                        "messages.sent", operator().feature(Messages.class).send(HELLO))));
         AddNodeView.offerIn(this);
         add(
                 refused,
@@ -56,7 +57,7 @@ public final class WelcomeView extends ConsoleView {
 
     @Override
     public void refresh() {
-        Text reason = operator().setup().refusal();
+        Text reason = operator().feature(NodeSetup.class).refusal();
         refused.setText(getTranslation("guide.refused", ErrorMessages.translate(reason)));
         refused.setVisible(!reason.isEmpty());
     }

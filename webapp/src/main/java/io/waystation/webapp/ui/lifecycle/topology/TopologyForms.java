@@ -36,8 +36,8 @@ public final class TopologyForms {
 
     public TopologyForms(ConsoleView view) {
         this.view = view;
-        groups = view.operator().groupLifecycle();
-        nodes = view.operator().nodeLifecycle();
+        groups = view.operator().feature(GroupLifecycle.class);
+        nodes = view.operator().feature(NodeLifecycle.class);
     }
 
     public void createGroup() {
@@ -143,7 +143,7 @@ public final class TopologyForms {
 
     /** Previews the replacement of a lost node, and then shows the new machine's join token. */
     public void replace(String node) {
-        NodeReplacement replacement = view.operator().nodeReplacement();
+        NodeReplacement replacement = view.operator().feature(NodeReplacement.class);
         new PlanForm(view, "replace-node", subject("nodes.node", node))
                 .open(
                         () ->

@@ -19,7 +19,7 @@ final class UpgradeForm {
     private UpgradeForm() {}
 
     static void open(ConsoleView view) {
-        Upgrades upgrades = view.operator().upgrades();
+        Upgrades upgrades = view.operator().feature(Upgrades.class);
         Upgrade upgrade = upgrades.status(List.of());
         Div preview =
                 new Div(

@@ -45,7 +45,7 @@ public final class UpgradeView extends LiveView<UpgradeView.State> {
     @Override
     public State fetch(Operator operator) {
         return new State(
-                operator.rollingUpgrades().status(false), operator.upgrades().status(List.of()));
+                operator.feature(RollingUpgrades.class).status(false), operator.feature(Upgrades.class).status(List.of()));
     }
 
     @Override
@@ -63,7 +63,7 @@ public final class UpgradeView extends LiveView<UpgradeView.State> {
      * upgrading.
      */
     private void confirmStart() {
-        RollingUpgrades upgrades = operator().rollingUpgrades();
+        RollingUpgrades upgrades = operator().feature(RollingUpgrades.class);
         boolean all = upgrades.status(false).pending().isEmpty();
         RollingPanel.confirm(
                 this,

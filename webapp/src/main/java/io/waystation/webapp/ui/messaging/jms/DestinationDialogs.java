@@ -34,7 +34,7 @@ record DestinationDialogs(ConsoleView view) {
                 .with(name)
                 .open(
                         "button.save",
-                        () -> view.operator().jms().put(kind, name.getValue().strip(), Map.of()));
+                        () -> view.operator().feature(JmsManagement.class).put(kind, name.getValue().strip(), Map.of()));
     }
 
     /** Edits the settings of the destination itself. An empty field leaves one to the policies. */
@@ -42,7 +42,7 @@ record DestinationDialogs(ConsoleView view) {
         Form form = new Form(view, destination.name());
         Map<String, Supplier<Object>> values = new HashMap<>();
         for (EffectiveSetting setting :
-                view.operator().jms().settings(destination.kind(), destination.name())) {
+                view.operator().feature(JmsManagement.class).settings(destination.kind(), destination.name())) {
             if (JmsDestination.NUMERIC_SETTINGS.contains(setting.setting())) {
                 TextField field = ownSetting(setting);
                 form.with(field)
@@ -71,7 +71,7 @@ record DestinationDialogs(ConsoleView view) {
 
     /** Saves the changes. A new link is first confirmed in a dialog that says who gains access. */
     private void save(JmsDestination destination, Map<String, Object> changes) {
-        JmsManagement jms = view.operator().jms();
+        JmsManagement jms = view.operator().feature(JmsManagement.class);
         Runnable put = () -> jms.put(destination.kind(), destination.name(), changes);
         String topic = changes.getOrDefault(JmsDestination.ROCKETMQ_TOPIC, "").toString();
         LinkAccess access = topic.isEmpty() ? null : jms.previewLink(destination.name(), topic);
@@ -161,7 +161,7 @@ record DestinationDialogs(ConsoleView view) {
         TextField selector = Inputs.text(view, "selector");
         selector.setHelperText(
                 view.getTranslation("jms.transferHelp", source.depth() - source.delivering()));
-        JmsManagement jms = view.operator().jms();
+        JmsManagement jms = view.operator().feature(JmsManagement.class);
         AtomicLong count = new AtomicLong();
         Runnable report = () -> view.showInfo(view.getTranslation("jms.transferred", count.get()));
         new Form(view, source.name())
@@ -185,7 +185,7 @@ record DestinationDialogs(ConsoleView view) {
                                 : DeletedObject.Kind.JMS_TOPIC,
                         view.getTranslation("jms.deleteHelp", destination.depth())),
                 () -> {
-                    view.operator().jms().delete(destination.kind(), destination.name());
+                    view.operator().feature(JmsManagement.class).delete(destination.kind(), destination.name());
                     then.run();
                 });
     }

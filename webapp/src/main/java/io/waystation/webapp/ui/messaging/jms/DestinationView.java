@@ -101,12 +101,12 @@ public abstract class DestinationView extends DetailView<DestinationView.Data> {
     }
 
     private void offer(Action action, String id, Consumer<JmsDestination> work) {
-        action(action, id, () -> work.accept(operator().jms().destination(kind(), name())));
+        action(action, id, () -> work.accept(operator().feature(JmsManagement.class).destination(kind(), name())));
     }
 
     @Override
     public final Data fetch(Operator operator) {
-        JmsManagement jms = operator.jms();
+        JmsManagement jms = operator.feature(JmsManagement.class);
         return new Data(
                 jms.destination(kind(), name()),
                 jms.consumers(kind(), name()),

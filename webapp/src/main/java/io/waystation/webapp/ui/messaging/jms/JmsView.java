@@ -52,23 +52,23 @@ public final class JmsView extends LiveView<Runnable> {
                 JmsPolicies.PUT_JMS_POLICY,
                 "jms-create-policy",
                 () -> new PolicyForm(this).create());
-        tab("destinations", new DestinationTable(this), operator -> operator.jms().destinations());
+        tab("destinations", new DestinationTable(this), operator -> operator.feature(JmsManagement.class).destinations());
         boolean seesCluster = CurrentUser.operatorOrNull() != null && operator().has(Role.VIEWER);
         if (seesCluster) {
             tab(
                     "policies",
                     new PolicyTable(this),
-                    operator -> PolicyTable.withDefaults(operator.jmsPolicies().list()));
+                    operator -> PolicyTable.withDefaults(operator.feature(JmsPolicies.class).list()));
         }
         tab(
                 "subscriptions",
                 new SubscriptionTable(this),
-                operator -> operator.jms().subscriptions());
+                operator -> operator.feature(JmsManagement.class).subscriptions());
         if (seesCluster) {
             tab(
                     "transactions",
                     new TransactionTable(this),
-                    operator -> operator.jms().transactions());
+                    operator -> operator.feature(JmsManagement.class).transactions());
         }
         tabs.add(getTranslation("jms.libraries"), new JmsClientLinks()).setId("libraries-tab");
         loaders.add(_ -> () -> {});

@@ -1,5 +1,6 @@
 package io.waystation.webapp.ui.messaging.jms;
 
+import io.waystation.management.messaging.jms.JmsPolicies;
 import com.vaadin.flow.component.AbstractField;
 import com.vaadin.flow.component.checkbox.Checkbox;
 import com.vaadin.flow.component.formlayout.FormLayout;
@@ -87,7 +88,7 @@ final class PolicyForm {
                 });
         pattern.setValueChangeMode(ValueChangeMode.LAZY);
         Set<String> taken =
-                view.operator().jmsPolicies().list().stream()
+                view.operator().feature(JmsPolicies.class).list().stream()
                         .map(JmsPolicy::pattern)
                         .collect(Collectors.toSet());
         form("button.jms-create-policy")
@@ -136,7 +137,7 @@ final class PolicyForm {
     }
 
     private void preview() {
-        List<JmsDestination> found = view.operator().jmsPolicies().matching(pattern());
+        List<JmsDestination> found = view.operator().feature(JmsPolicies.class).matching(pattern());
         matches.setItems(found);
         matchCount.setText(view.getTranslation("jms.matchCount", found.size()));
     }
@@ -152,6 +153,6 @@ final class PolicyForm {
         if (discardsExpired.getValue()) {
             settings.put(EXPIRY_QUEUE, "");
         }
-        view.operator().jmsPolicies().put(pattern(), settings);
+        view.operator().feature(JmsPolicies.class).put(pattern(), settings);
     }
 }

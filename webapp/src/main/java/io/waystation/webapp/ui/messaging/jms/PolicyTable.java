@@ -70,6 +70,6 @@ final class PolicyTable extends JmsTable<JmsPolicy> {
         confirm(
                 view.getTranslation("jms.delete", title(policy)),
                 view.getTranslation("jms.deletePolicyHelp"),
-                () -> view.operator().jmsPolicies().delete(policy.pattern()));
+                () -> view.operator().feature(JmsPolicies.class).delete(policy.pattern()));
     }
 }

@@ -1,5 +1,6 @@
 package io.waystation.webapp.ui.messaging.jms;
 
+import io.waystation.management.messaging.jms.JmsManagement;
 import static io.waystation.webapp.ui.ConsoleView.abbreviate;
 
 import com.vaadin.flow.component.button.Button;
@@ -64,7 +65,7 @@ final class QueueBrowser {
     }
 
     private void show(String expression, String from) {
-        JmsMessage.Page page = view.operator().jms().browse(queue, expression, from);
+        JmsMessage.Page page = view.operator().feature(JmsManagement.class).browse(queue, expression, from);
         messages.setItems(page.messages());
         details.clear();
         page.messages().stream().findFirst().ifPresent(messages::select);

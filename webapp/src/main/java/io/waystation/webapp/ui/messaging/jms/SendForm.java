@@ -1,5 +1,6 @@
 package io.waystation.webapp.ui.messaging.jms;
 
+import io.waystation.management.messaging.jms.JmsManagement;
 import com.vaadin.flow.component.formlayout.FormLayout;
 import com.vaadin.flow.component.textfield.IntegerField;
 import com.vaadin.flow.component.textfield.TextArea;
@@ -70,7 +71,7 @@ final class SendForm {
                                         view.getTranslation(
                                                 "jms.sent",
                                                 view.operator()
-                                                        .jms()
+                                                        .feature(JmsManagement.class)
                                                         .send(
                                                                 destination.kind(),
                                                                 destination.name(),

@@ -37,6 +37,6 @@ final class SubscriptionTable extends JmsTable<JmsSubscription> {
                         view,
                         DeletedObject.Kind.JMS_SUBSCRIPTION,
                         view.getTranslation("jms.deleteHelp", subscription.depth())),
-                () -> view.operator().jms().unsubscribe(subscription.id()));
+                () -> view.operator().feature(JmsManagement.class).unsubscribe(subscription.id()));
     }
 }

@@ -30,7 +30,7 @@ final class TransactionTable extends JmsTable<JmsTransaction> {
                             confirm(
                                     view.getTranslation("button." + id),
                                     view.getTranslation("jms.resolveHelp"),
-                                    () -> view.operator().jms().resolve(branch.xid(), decision)));
+                                    () -> view.operator().feature(JmsManagement.class).resolve(branch.xid(), decision)));
         }
         actions.appendTo(grid, rows);
     }

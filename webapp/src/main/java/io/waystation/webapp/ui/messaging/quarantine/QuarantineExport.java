@@ -1,5 +1,6 @@
 package io.waystation.webapp.ui.messaging.quarantine;
 
+import io.waystation.management.messaging.quarantine.Quarantines;
 import com.vaadin.flow.server.streams.DownloadEvent;
 import com.vaadin.flow.server.streams.DownloadHandler;
 
@@ -34,7 +35,7 @@ final class QuarantineExport implements DownloadHandler {
     public void handleDownloadRequest(DownloadEvent event) throws IOException {
         // The stream is closed only on success, because closing it after a failure would make a
         // partial download look complete.
-        QuarantinedMessages page = operator.quarantines().messages(tail, 0);
+        QuarantinedMessages page = operator.feature(Quarantines.class).messages(tail, 0);
         event.setFileName("messages.jsonl");
         event.setContentType("application/x-ndjson");
         Writer out =
@@ -42,7 +43,7 @@ final class QuarantineExport implements DownloadHandler {
                         new OutputStreamWriter(event.getOutputStream(), StandardCharsets.UTF_8));
         write(page, out);
         while (page.next() >= 0) {
-            page = operator.quarantines().messages(tail, page.next());
+            page = operator.feature(Quarantines.class).messages(tail, page.next());
             write(page, out);
         }
         out.close();

@@ -118,7 +118,7 @@ public final class QuarantineView extends ConsoleView {
 
     private void showMessages(QuarantinedTail tail) {
         tails.select(tail);
-        QuarantinedMessages page = operator().quarantines().messages(tail.id(), 0);
+        QuarantinedMessages page = operator().feature(Quarantines.class).messages(tail.id(), 0);
         messages.setItems(page.messages());
         if (page.next() >= 0) {
             showInfo(getTranslation("quarantine.first", page.next(), tail.messages()));
@@ -151,14 +151,14 @@ public final class QuarantineView extends ConsoleView {
                         ? getTranslation("quarantine.removeUnknownHelp")
                         : getTranslation("quarantine.removeHelp", tail.messages()),
                 () -> {
-                    operator().quarantines().remove(tail.id());
+                    operator().feature(Quarantines.class).remove(tail.id());
                     refresh();
                 });
     }
 
     @Override
     public void refresh() {
-        Quarantines.Overview overview = operator().quarantines().overview();
+        Quarantines.Overview overview = operator().feature(Quarantines.class).overview();
         missing.setVisible(!overview.missingNodes().isEmpty());
         missing.setText(
                 getTranslation(

@@ -1,5 +1,6 @@
 package io.waystation.webapp.ui.messaging.quarantine;
 
+import io.waystation.management.messaging.quarantine.Quarantines;
 import com.vaadin.flow.component.UI;
 import com.vaadin.flow.component.button.Button;
 import com.vaadin.flow.component.button.ButtonVariant;
@@ -72,7 +73,7 @@ final class RepublishDialog extends Dialog {
         UI ui = UI.getCurrent();
         view.inBackground(
                 () ->
-                        operator.quarantines()
+                        operator.feature(Quarantines.class)
                                 .republish(
                                         tail.id(),
                                         isPreview,

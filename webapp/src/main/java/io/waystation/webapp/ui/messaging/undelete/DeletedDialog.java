@@ -36,7 +36,7 @@ public final class DeletedDialog {
 
     /** Returns the consequence of a deletion, followed by how long it can be undone. */
     public static String withUndoNotice(ConsoleView view, Kind kind, String consequence) {
-        long windowMs = view.operator().deleted().window(kind).windowMs();
+        long windowMs = view.operator().feature(DeletedObjects.class).window(kind).windowMs();
         return view.getTranslation(
                 windowMs == 0 ? "undelete.final" : "undelete.window",
                 consequence,
@@ -105,7 +105,7 @@ public final class DeletedDialog {
     }
 
     private void undelete(DeletedObject deleted) {
-        DeletedObjects objects = view.operator().deleted();
+        DeletedObjects objects = view.operator().feature(DeletedObjects.class);
         AtomicBoolean isDone = new AtomicBoolean();
         view.inBackground(
                 () ->
@@ -126,7 +126,7 @@ public final class DeletedDialog {
     private void refresh() {
         rows.show(
                 kinds.stream()
-                        .flatMap(kind -> view.operator().deleted().list(kind).stream())
+                        .flatMap(kind -> view.operator().feature(DeletedObjects.class).list(kind).stream())
                         .toList());
     }
 }

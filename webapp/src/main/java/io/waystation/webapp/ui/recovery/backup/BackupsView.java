@@ -54,7 +54,7 @@ public final class BackupsView extends LiveView<BackupsView.Snapshot> {
     }
 
     private void schedule() {
-        new ScheduleForm(this, operator().clusterBackups().status().schedule()).open();
+        new ScheduleForm(this, operator().feature(ClusterBackups.class).status().schedule()).open();
     }
 
     private void unschedule() {
@@ -62,13 +62,13 @@ public final class BackupsView extends LiveView<BackupsView.Snapshot> {
                 getTranslation("schedule.remove"),
                 getTranslation("schedule.remove.consequence"),
                 () -> {
-                    operator().clusterBackups().removeSchedule();
+                    operator().feature(ClusterBackups.class).removeSchedule();
                     refresh();
                 });
     }
 
     private void backUpNow() {
-        ClusterRun unused = operator().clusterBackups().backUpNow();
+        ClusterRun unused = operator().feature(ClusterBackups.class).backUpNow();
         refresh();
     }
 
@@ -93,7 +93,7 @@ public final class BackupsView extends LiveView<BackupsView.Snapshot> {
                         "button.create-backup",
                         () ->
                                 operator()
-                                        .backups()
+                                        .feature(Backups.class)
                                         .create(
                                                 group.getValue().strip(),
                                                 directory.getValue().strip(),
@@ -114,13 +114,13 @@ public final class BackupsView extends LiveView<BackupsView.Snapshot> {
                 .with(directory)
                 .open(
                         "button.check-backup",
-                        () -> operator().backups().check(directory.getValue().strip()));
+                        () -> operator().feature(Backups.class).check(directory.getValue().strip()));
     }
 
     @Override
     public Snapshot fetch(Operator operator) {
         return new Snapshot(
-                operator.clusterBackups().status(), operator.clusterBackups().history());
+                operator.feature(ClusterBackups.class).status(), operator.feature(ClusterBackups.class).history());
     }
 
     @Override

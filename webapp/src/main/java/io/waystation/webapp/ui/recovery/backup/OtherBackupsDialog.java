@@ -18,7 +18,7 @@ final class OtherBackupsDialog {
 
     private OtherBackupsDialog(ConsoleView view) {
         this.view = view;
-        backups = view.operator().clusterBackups();
+        backups = view.operator().feature(ClusterBackups.class);
     }
 
     static void open(ConsoleView view) {

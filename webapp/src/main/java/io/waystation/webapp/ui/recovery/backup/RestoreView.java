@@ -90,7 +90,7 @@ public final class RestoreView extends LiveView<RestoreStatus> {
         String location =
                 CurrentUser.operatorOrNull() == null
                         ? ""
-                        : operator().restores().scheduledLocation();
+                        : operator().feature(Restores.class).scheduledLocation();
         scheduled.setId("restore-scheduled");
         scheduled.setLabel(getTranslation("restore.scheduled", location));
         scheduled.setVisible(!location.isEmpty());
@@ -105,7 +105,7 @@ public final class RestoreView extends LiveView<RestoreStatus> {
                 target,
                 () -> {
                     BackupTarget chosen = scheduled.getValue() ? null : target.target();
-                    AvailableBackup.Listing listing = operator().restores().backups(chosen);
+                    AvailableBackup.Listing listing = operator().feature(Restores.class).backups(chosen);
                     listing.unreadable()
                             .forEach(
                                     line ->
@@ -122,21 +122,21 @@ public final class RestoreView extends LiveView<RestoreStatus> {
     private void preview(Restores.Request request) {
         RestoreDialog.open(
                 this,
-                operator().restores().preview(request),
+                operator().feature(Restores.class).preview(request),
                 confirmation -> {
-                    RestorePreview unused = operator().restores().start(request, confirmation);
+                    RestorePreview unused = operator().feature(Restores.class).start(request, confirmation);
                     RestartScreen.keepSignedIn();
                 });
     }
 
     private void cancel() {
-        operator().restores().cancel();
+        operator().feature(Restores.class).cancel();
         refresh();
     }
 
     @Override
     public RestoreStatus fetch(Operator operator) {
-        return operator.restores().status();
+        return operator.feature(Restores.class).status();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.waystation.webapp.ui.recovery.backup;
 
+import io.waystation.management.recovery.backup.cluster.ClusterBackups;
 import com.vaadin.flow.component.checkbox.Checkbox;
 import com.vaadin.flow.component.html.Paragraph;
 import com.vaadin.flow.component.textfield.Autocomplete;
@@ -122,7 +123,7 @@ final class ScheduleForm {
     private void save() {
         List<String> untested =
                 view.operator()
-                        .clusterBackups()
+                        .feature(ClusterBackups.class)
                         .setSchedule(
                                 target.request(
                                         encrypt.getValue(),

@@ -182,6 +182,6 @@ record ChangeDialogs(ConsoleView view) {
     }
 
     private SiteChanges changes() {
-        return view.operator().siteChanges();
+        return view.operator().feature(SiteChanges.class);
     }
 }

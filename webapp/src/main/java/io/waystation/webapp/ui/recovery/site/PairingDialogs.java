@@ -1,5 +1,6 @@
 package io.waystation.webapp.ui.recovery.site;
 
+import io.waystation.management.recovery.site.SiteChanges;
 import com.vaadin.flow.component.AbstractField;
 import com.vaadin.flow.component.checkbox.Checkbox;
 import com.vaadin.flow.component.checkbox.CheckboxGroup;
@@ -23,8 +24,8 @@ import java.util.List;
  */
 record PairingDialogs(ConsoleView view) {
     void pair() {
-        SitePairing pairing = view.operator().pairing();
-        SiteOverview overview = view.operator().siteChanges().overview();
+        SitePairing pairing = view.operator().feature(SitePairing.class);
+        SiteOverview overview = view.operator().feature(SiteChanges.class).overview();
         TextField site = field("site");
         site.setValue(overview.site());
         TextField mirror = field("mirror");
@@ -59,7 +60,7 @@ record PairingDialogs(ConsoleView view) {
     }
 
     void join() {
-        SitePairing pairing = view.operator().pairing();
+        SitePairing pairing = view.operator().feature(SitePairing.class);
         TextArea tokenField = tokenArea();
         Checkbox witnessField = new Checkbox(text("asWitness"));
         witnessField.setId("as-witness");
@@ -91,7 +92,7 @@ record PairingDialogs(ConsoleView view) {
         view.confirm(
                 view.getTranslation("button.reissue-token"),
                 text("reissueHelp"),
-                () -> showToken(view.operator().pairing().reissue().token(), "tokenHelp"));
+                () -> showToken(view.operator().feature(SitePairing.class).reissue().token(), "tokenHelp"));
     }
 
     void showToken(String secret, String help) {

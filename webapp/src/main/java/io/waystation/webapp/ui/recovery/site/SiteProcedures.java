@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
  */
 record SiteProcedures(ConsoleView view, List<Link> links) {
     void switchOver() {
-        Sites sites = view.operator().sites();
+        Sites sites = view.operator().feature(Sites.class);
         withTarget(
                 Link::mirror,
                 site ->
@@ -31,7 +31,7 @@ record SiteProcedures(ConsoleView view, List<Link> links) {
     }
 
     void failOver() {
-        Sites sites = view.operator().sites();
+        Sites sites = view.operator().feature(Sites.class);
         List<Sites.SiteNode> nodes = sites.nodes();
         withTarget(
                 link -> survivor(link, nodes),
@@ -44,7 +44,7 @@ record SiteProcedures(ConsoleView view, List<Link> links) {
     }
 
     void reseed() {
-        Sites sites = view.operator().sites();
+        Sites sites = view.operator().feature(Sites.class);
         Link link = links.getFirst();
         confirm(
                 "reseed",

@@ -164,16 +164,16 @@ public final class SitesView extends LiveView<SitesView.Snapshot> {
 
     @Override
     public Snapshot fetch(Operator operator) {
-        SiteOverview overview = operator.siteChanges().overview();
-        PairingProgress progress = operator.pairing().progress();
-        Sites sites = operator.sites();
+        SiteOverview overview = operator.feature(SiteChanges.class).overview();
+        PairingProgress progress = operator.feature(SitePairing.class).progress();
+        Sites sites = operator.feature(Sites.class);
         return overview.state() == State.PAIRED && sites.isLinked()
                 ? new Snapshot(
                         overview,
                         progress,
                         sites.status(),
                         sites.nodes(),
-                        operator.siteChanges().differences())
+                        operator.feature(SiteChanges.class).differences())
                 : new Snapshot(overview, progress, List.of(), List.of(), List.of());
     }
 

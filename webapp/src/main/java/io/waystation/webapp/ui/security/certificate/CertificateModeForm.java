@@ -1,5 +1,6 @@
 package io.waystation.webapp.ui.security.certificate;
 
+import io.waystation.management.security.certificate.ClientCertificateActions;
 import com.vaadin.flow.component.html.Div;
 import com.vaadin.flow.component.html.Paragraph;
 import com.vaadin.flow.component.radiobutton.RadioButtonGroup;
@@ -38,7 +39,7 @@ final class CertificateModeForm {
                         "button.save",
                         () ->
                                 view.operator()
-                                        .clientCertificates()
+                                        .feature(ClientCertificateActions.class)
                                         .setMode(mode.getValue().label()));
     }
 
@@ -47,7 +48,7 @@ final class CertificateModeForm {
         if (mode.getValue() != CertificateMode.REQUIRED) {
             return;
         }
-        ConnectionPage page = view.operator().clientCertificates().previewRequired();
+        ConnectionPage page = view.operator().feature(ClientCertificateActions.class).previewRequired();
         for (ConnectionPage.UnknownNode node : page.unknownNodes()) {
             preview.add(
                     new Div(

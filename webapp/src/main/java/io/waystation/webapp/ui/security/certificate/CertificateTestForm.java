@@ -1,5 +1,6 @@
 package io.waystation.webapp.ui.security.certificate;
 
+import io.waystation.management.security.certificate.ClientCertificateActions;
 import com.vaadin.flow.component.html.Div;
 import com.vaadin.flow.component.html.Paragraph;
 import com.vaadin.flow.component.html.Span;
@@ -37,7 +38,7 @@ final class CertificateTestForm {
     private void run() {
         outcome.removeAll();
         CertificateTestResult result =
-                view.operator().clientCertificates().test(certificate.content());
+                view.operator().feature(ClientCertificateActions.class).test(certificate.content());
         outcome.add(new Paragraph(summary(result)));
         Div steps = new Div();
         for (CertificateStep step : CertificateStep.values()) {

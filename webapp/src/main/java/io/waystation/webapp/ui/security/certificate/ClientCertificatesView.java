@@ -76,7 +76,7 @@ public final class ClientCertificatesView extends LiveView<ClientCertificateStat
     }
 
     private ClientCertificateActions actions() {
-        return operator().clientCertificates();
+        return operator().feature(ClientCertificateActions.class);
     }
 
     private DataGrid<Authority> authorityGrid() {
@@ -139,7 +139,7 @@ public final class ClientCertificatesView extends LiveView<ClientCertificateStat
 
     @Override
     public ClientCertificateStatus fetch(Operator operator) {
-        return operator.clientCertificates().status();
+        return operator.feature(ClientCertificateActions.class).status();
     }
 
     @Override
