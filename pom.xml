@@ -109,6 +109,7 @@
     <bnd.version>7.3.0</bnd.version>
 
     <netty.version>4.2.22.Final</netty.version>
+    <aircompressor.version>2.0.3</aircompressor.version>
     <lz4.version>1.16.0</lz4.version>
     <jackson.version>2.23.1</jackson.version>
     <slf4j.version>2.0.20</slf4j.version>

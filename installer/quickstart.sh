@@ -190,6 +190,15 @@ if [ "$leave" = yes ]; then
   exit 0
 fi
 say
+console=$(sed -n 's/.* console=\([^ ]*\).*/\1/p' <<< "$ready")
+if [ -n "$console" ]; then
+  # There is no code once the first user exists.
+  if setup=$(JAVA_HOME=$jdk installer/target/waystation/bin/waystation setup-code --home "$home" 2> /dev/null); then
+    say "5. Open the console, and choose a password: ${console%/}/setup#$setup"
+  else
+    say "5. Open the console: $console"
+  fi
+fi
 say "The node is running. Press Ctrl-C to stop it."
 code=0
 wait "$node" || code=$?

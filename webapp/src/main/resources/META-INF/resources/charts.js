@@ -7,6 +7,7 @@ customElements.define('waystation-chart', class extends HTMLElement {
     const redraw = () => this.plot?.redraw(false);
     this.gone = new AbortController();
     matchMedia('(prefers-color-scheme: dark)').addEventListener('change', redraw, {signal: this.gone.signal});
+    this.addEventListener('mousedown', () => this.isDragged = true, {signal: this.gone.signal, capture: true});
     this.coloured = new MutationObserver(redraw);
     this.coloured.observe(document.documentElement, {attributes: true});
     this.sized = new ResizeObserver(() => this.plot?.setSize(this.size()));
@@ -53,6 +54,17 @@ customElements.define('waystation-chart', class extends HTMLElement {
     this.append(key);
   }
 
+  /** Asks the server for the selected range. The other charts mirror the selection, and only clear it. */
+  zoom(plot) {
+    const {left, width} = plot.select;
+    if (width > 0 && this.isDragged) {
+      const [fromMs, toMs] = [left, left + width].map(x => Math.round(plot.posToVal(x, 'x') * 1000));
+      this.dispatchEvent(new CustomEvent('zoom', {bubbles: true, detail: {fromMs, toMs}}));
+    }
+    this.isDragged = false;
+    plot.setSelect({left: 0, width: 0, top: 0, height: 0}, false);
+  }
+
   /** Beside the names of the lines, while nobody points at another time. */
   tellNewest() {
     this.plot?.setLegend({idx: this.plot.data[0].length - 1});
@@ -84,9 +96,9 @@ customElements.define('waystation-chart', class extends HTMLElement {
     return {
       ...this.size(),
       padding: [10, 14, 0, 0],
-      cursor: {sync: {key: 'waystation'}, drag: {x: false, y: false}},
+      cursor: {sync: {key: 'waystation'}, drag: {x: true, y: false, setScale: false, dist: 8}},
       legend: {markers: {width: 0, fill: (plot, i) => this.colour(i)}},
-      hooks: {setCursor: [plot => plot.cursor.left < 0 && this.tellNewest()]},
+      hooks: {setCursor: [plot => plot.cursor.left < 0 && this.tellNewest()], setSelect: [plot => this.zoom(plot)]},
       scales: {
         x: {range: () => this.times},
         y: {range: (plot, least, most) => [0, most > 0 ? most * 1.1 : 1]},

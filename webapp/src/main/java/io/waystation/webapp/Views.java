@@ -140,10 +140,14 @@ final class Views {
                     VaadinIcon.CLUSTER,
                     tab(NodesView.class, "nodes.title", "tasks/cluster.md"),
                     detail(NodeView.class, "tasks/maintenance.md"),
+                    detail(NodeSettingsView.class, "tasks/settings.md#node-settings"),
                     detail(AddNodeView.class, "start/first-cluster.md#3-join-two-nodes"),
                     detail(SetupWizardView.class, "start/first-cluster.md#2-create-the-cluster"),
                     tab(BrokerGroupsView.class, "brokerGroups.title", "tasks/cluster.md"),
                     detail(BrokerGroupView.class, "tasks/maintenance.md#election-history"),
+                    detail(
+                            GroupSettingsView.class,
+                            "reference/configuration.md#cluster-configuration"),
                     tab(ZonesView.class, "zones.title", "concepts/zones.md"),
                     tab(UpgradeView.class, "rolling.title", "tasks/upgrading.md"),
                     tab(PluginsView.class, "plugins.title", "tasks/plugins.md"),
@@ -206,14 +210,6 @@ final class Views {
                             .needs(Role.ADMINISTRATOR),
                     tab(OutboundView.class, "outbound.title", "tasks/outbound.md")
                             .needs(Role.ADMINISTRATOR),
-                    tab(
-                            NodeSettingsView.class,
-                            "configuration.tab.nodes",
-                            "tasks/settings.md#node-settings"),
-                    tab(
-                            GroupSettingsView.class,
-                            "configuration.tab.groups",
-                            "reference/configuration.md#cluster-configuration"),
                     tab(
                             EffectiveSettingsView.class,
                             "configuration.tab.effective",

@@ -143,11 +143,16 @@ public final class ReceivedMessage {
         return storedBody.length;
     }
 
-    byte[] storedBody() {
+    /** Returns the body as it is stored, possibly compressed. It must not be modified. */
+    public byte[] storedBody() {
         return storedBody;
     }
 
-    int compression() {
+    /**
+     * Returns the compression bits of RocketMQ's system flag, which {@link SysFlag} describes; 0 if
+     * the stored body is not compressed.
+     */
+    public int compression() {
         return sysFlag & (SysFlag.COMPRESSED | SysFlag.COMPRESSION_MASK);
     }
 

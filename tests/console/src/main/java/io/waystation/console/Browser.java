@@ -9,6 +9,7 @@ import org.openqa.selenium.WebDriverException;
 import org.openqa.selenium.WebElement;
 import org.openqa.selenium.WindowType;
 import org.openqa.selenium.chrome.ChromeDriver;
+import org.openqa.selenium.interactions.Actions;
 import org.openqa.selenium.support.ui.WebDriverWait;
 
 import java.nio.file.Path;
@@ -413,6 +414,27 @@ final class Browser implements AutoCloseable {
                     element.click();
                     return true;
                 });
+    }
+
+    /** Waits until an element has the focus, and presses Enter. */
+    void pressEnterOn(String css) {
+        await(
+                "the focus on " + css,
+                () -> script("return document.activeElement.matches(arguments[0]) || null", css));
+        new Actions(driver).sendKeys(Keys.ENTER).perform();
+    }
+
+    /** Drags the mouse from the middle of an element to the right. */
+    void dragAcross(String css) {
+        WebElement element = see(css);
+        int step = element.getSize().getWidth() / 8;
+        new Actions(driver)
+                .moveToElement(element)
+                .clickAndHold()
+                .moveByOffset(step, 0)
+                .moveByOffset(step, 0)
+                .release()
+                .perform();
     }
 
     /** Waits until an arbitrary condition is true. */

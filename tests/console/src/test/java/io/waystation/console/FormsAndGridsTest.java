@@ -24,7 +24,7 @@ import java.util.List;
 @Tag("console")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class FormsAndGridsTest {
-    private static final String COMPRESSION = "rocketmq.message.compressType";
+    static final String COMPRESSION = "rocketmq.message.compressType";
 
     @AutoClose private ConsoleNode node;
     @AutoClose private Browser browser;
@@ -117,7 +117,7 @@ final class FormsAndGridsTest {
         browser.until("LZ4 first", () -> browser.firstRow("#messages").contains("LZ4"));
         browser.seeText(".pager", "仅对本页排序");
         browser.clickCell("#messages", "LZ4");
-        browser.seeText("#detail", "压缩");
+        browser.seeText("#detail", "compressible");
         browser.rowAction("#messages", "LZ4", "resend-to-all");
         browser.click("#submit");
         browser.seeGone("#send-topic");

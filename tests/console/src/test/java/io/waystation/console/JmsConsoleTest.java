@@ -166,14 +166,15 @@ final class JmsConsoleTest {
         submit("#jms-create-queue", "#name", "a-target");
         browser.click(onRow("jms-browse", "queue a-source"));
         browser.seeText("#messages", "<b>hello</b>");
-        browser.type("#dialog-filter", "order-99");
-        browser.until("the filtered row", () -> browser.firstRow("#messages").contains("order-99"));
+
         browser.picture("jms-browser");
-        browser.type("#dialog-filter", "order");
+
         browser.click("#next-page");
         browser.until("the second page", () -> browser.firstRow("#messages").contains("order-100"));
         browser.see("#next-page[disabled]");
-        browser.click("#submit");
+        browser.click("#previous-page");
+        browser.seeText("#messages", "<b>hello</b>");
+        browser.go("/jms");
         browser.seeGone("#messages");
         submit(onRow("jms-move", "queue a-source"), "#target", "a-target");
         awaitAttribute("a-target", "depth", 101);

@@ -76,13 +76,13 @@ final class JmsDestinationConsoleTest {
             jms.rollback();
             browser.seeText("#dead-lettered", "1");
 
-            browser.go("/");
+            browser.go("/alarms");
             browser.seeText("#alarms", "Dead letters in JMS queue DEAD.ORDERS.IN: 1");
             browser.picture("jms-alarm");
             browser.go("/jms");
             browser.see("[data-action=jms-retry][data-row='queue DEAD.ORDERS.IN']");
             browser.picture("jms-destinations");
-            browser.go("/");
+            browser.go("/alarms");
             browser.click("#jms-open");
             browser.click("#jms-browse");
             for (String text :
@@ -91,12 +91,11 @@ final class JmsDestinationConsoleTest {
                             "Deliveries = 1",
                             "JMSCorrelationID = order-17",
                             "amount (Integer) = 5")) {
-                browser.seeText("#message", text);
+                browser.seeText("#detail", text);
             }
             browser.seeText("#messages", "<b>poison</b>");
             browser.picture("jms-dead-letter");
-            browser.click("#submit");
-            browser.seeGone("#messages");
+            browser.go("/jms/queue?name=DEAD.ORDERS.IN");
             browser.click("#jms-retry");
             browser.click("#submit");
             assertEquals("<b>poison</b>", consumer.receiveBody(String.class, TIMEOUT_MS));
@@ -196,7 +195,7 @@ final class JmsDestinationConsoleTest {
             browser.tallPicture("jms-slow-subscriber");
             assertEquals(
                     2, node.query("jms", "show", "TICKS", "--topic").findValue("dropped").asInt());
-            browser.go("/");
+            browser.go("/alarms");
             browser.seeText("#alarms", "JMS subscriber lost messages");
         }
     }

@@ -137,15 +137,19 @@ final class NodeSettingsConsoleTest {
 
     @Test
     @Order(3)
-    @CarriesOut(view = "Group settings", value = "CHANGE_CONFIGURATION")
+    @CarriesOut(view = "Retention", value = "CHANGE_CONFIGURATION")
     void overridesTheRetentionOfAGroupInChinese() {
         browser.choose("#language", "中文");
         browser.seeText("h2", "节点设置");
-        browser.click(Browser.tab("configuration/groups"));
+        browser.go("/broker-groups");
+        browser.click("#show-settings");
         browser.rowAction("#settings", "minInSync", "change");
         browser.seeText("#setting-strategy", "何时确认发送");
         browser.picture("group-settings-form");
         browser.go("/configuration/groups?group=g1");
+        browser.rowAction("#settings", "retentionHours", "change");
+        browser.seePath("/topics/policies");
+        browser.choose("#group", "g1");
         browser.rowAction("#settings", "retentionHours", "change");
         browser.type("#setting-retentionHours", "7d");
         browser.click("#submit");

@@ -52,7 +52,7 @@ final class QuotasTest {
 
     @Test
     @CarriesOut(
-            view = "Quotas",
+            view = "Rate limits",
             value = {"SEE_QUOTAS", "PUT_QUOTA", "DELETE_QUOTA"})
     void aSendQuotaSlowsProducersDownUntilItIsDeleted() {
         browser.go("/quotas");
@@ -106,8 +106,11 @@ final class QuotasTest {
         }
 
         browser.go("/");
+        browser.click("#application-warnings a");
         browser.seeText("#alarms", "Topic logs has reached its storage quota");
         browser.click("#alarm-TOPIC_QUOTA_REACHED .remedy");
+        browser.seeText("#flow", "Refused");
+        browser.openPage("broker-groups/storage");
         browser.seeText("#usage", "Sends refused");
         browser.seeText("#usage", "No consumer");
         browser.picture("storage");

@@ -84,6 +84,7 @@ final class RetentionConsoleTest {
                             .asLong();
             browser.click("#release-space");
             browser.click("#confirm");
+            browser.click("#application-warnings a");
             browser.seeText("#alarms", "deleted " + unread + " unread messages");
             assertEquals(
                     unread,
@@ -118,6 +119,7 @@ final class RetentionConsoleTest {
             assertEquals(0, held.findValue("unreadDeleted").asLong());
             browser.click("#confirm-retention");
             browser.click("#confirm");
+            browser.click("#application-warnings a");
             browser.seeText(
                     "#alarms", "deleted " + held.findValue("confirmUnread") + " unread messages");
             browser.seeGone("#confirm-retention");
@@ -127,7 +129,7 @@ final class RetentionConsoleTest {
 
     @Test
     @CarriesOut(
-            view = "Topic policies",
+            view = "Retention",
             value = {"SEE_TOPIC_POLICIES", "PUT_TOPIC_POLICY", "DELETE_TOPIC_POLICY"})
     @CarriesOut(view = "Topic", value = "PURGE_TOPIC")
     void aPolicyAndAPurgeArePreviewed(TestInfo test) throws Exception {

@@ -136,7 +136,7 @@ final class RolesConsoleTest {
         browser.seeTextGone("#roles", "orders*");
     }
 
-    private static void signInAsAdministrator(Browser browser) {
+    static void signInAsAdministrator(Browser browser) {
         signOut(browser);
         ConsoleNode.signIn(browser);
     }

@@ -221,7 +221,7 @@ final class SitesTest {
         browser.seeText("#role-" + direction.charAt(0), "Primary");
         browser.see("#link-g1." + (direction.startsWith("a") ? "to-right" : "to-left"));
         browser.rowAction("#links", "g1", action);
-        browser.seeText("vaadin-confirm-dialog", effect);
+        browser.seeText(".confirmation", effect);
         browser.picture("sites-" + action);
         browser.click("#confirm");
         browser.seeNotification(result);

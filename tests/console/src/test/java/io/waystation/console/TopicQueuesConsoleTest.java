@@ -51,7 +51,7 @@ final class TopicQueuesConsoleTest {
             browser.seeText(
                     "#draining",
                     "4 of 8 queues. The others are draining and have " + unread + " unread");
-            browser.see("#remove-drained-queues[disabled]");
+            browser.seeGone("#remove-drained-queues");
             browser.picture("topic-draining");
 
             node.run("topic", "create", "orders", "--queues", "4");

@@ -4,10 +4,11 @@ import com.vaadin.flow.component.Component;
 import com.vaadin.flow.component.UI;
 import com.vaadin.flow.component.button.Button;
 import com.vaadin.flow.component.button.ButtonVariant;
-import com.vaadin.flow.component.confirmdialog.ConfirmDialog;
 import com.vaadin.flow.component.dependency.JavaScript;
+import com.vaadin.flow.component.dialog.Dialog;
 import com.vaadin.flow.component.grid.Grid;
 import com.vaadin.flow.component.html.H2;
+import com.vaadin.flow.component.html.Paragraph;
 import com.vaadin.flow.component.notification.Notification;
 import com.vaadin.flow.component.orderedlayout.FlexComponent;
 import com.vaadin.flow.component.orderedlayout.HorizontalLayout;
@@ -100,9 +101,14 @@ public abstract class ConsoleView extends VerticalLayout
      */
     public final Button action(Action action, String id, Runnable onClick) {
         Button button = button(id, onClick);
-        button.setVisible(CurrentUser.operatorOrNull() != null && operator().may(action));
+        button.setVisible(may(action));
         addToBar(button);
         return button;
+    }
+
+    /** Returns whether a user is signed in who may run the action. */
+    public final boolean may(Action action) {
+        return CurrentUser.operatorOrNull() != null && operator().may(action);
     }
 
     public final Button button(String id, Runnable onClick) {
@@ -206,17 +212,25 @@ public abstract class ConsoleView extends VerticalLayout
         return Notification.show(text, NOTIFICATION_MS, Notification.Position.BOTTOM_CENTER);
     }
 
-    /** Shows a confirmation dialog before an irreversible action. */
-    public final void confirm(String question, String consequence, Runnable confirmed) {
-        ConfirmDialog dialog = new ConfirmDialog();
-        dialog.setHeader(question);
-        dialog.setText(consequence);
-        dialog.setCancelable(true);
-        dialog.setCancelText(getTranslation("button.cancel"));
-        Button yes = button("confirm", confirmed);
+    /**
+     * Asks before an irreversible action. Cancel has the focus, so that a stray Enter does nothing.
+     *
+     * @param action the id of a button whose text names the action, such as {@code delete-topic}
+     */
+    public final void confirm(
+            String action, String question, String consequence, Runnable confirmed) {
+        Dialog dialog = new Dialog(question, new Paragraph(consequence));
+        dialog.addClassName("confirmation");
+        dialog.setRole("alertdialog");
+        dialog.setCloseOnOutsideClick(false);
+        Button cancel = new Button(getTranslation("button.cancel"), _ -> dialog.close());
+        cancel.setId("cancel");
+        cancel.setAutofocus(true);
+        Button yes = button(action, confirmed);
+        yes.setId("confirm");
         yes.addThemeVariants(ButtonVariant.LUMO_PRIMARY, ButtonVariant.LUMO_ERROR);
-        yes.addClickListener(event -> dialog.close());
-        dialog.setConfirmButton(yes);
+        yes.addClickListener(_ -> dialog.close());
+        dialog.getFooter().add(cancel, yes);
         dialog.open();
     }
 

@@ -24,6 +24,7 @@ import java.util.function.UnaryOperator;
  */
 public class DataGrid<T> extends Grid<T> {
     private static final long serialVersionUID = 1;
+    private static final int ROWS_UNSCROLLED_MAX = 6;
 
     private final transient List<ValueProvider<T, ?>> searched = new ArrayList<>();
     private transient List<String> words = List.of();
@@ -107,6 +108,12 @@ public class DataGrid<T> extends Grid<T> {
 
     private Column<T> titled(Column<T> column, String headerKey) {
         return column.setHeader(getTranslation(headerKey)).setAutoWidth(true).setResizable(true);
+    }
+
+    /** Shows a short list at its own height, and scrolls a longer one. */
+    public final void show(Rows<T> provider, List<T> rows) {
+        setAllRowsVisible(rows.size() <= ROWS_UNSCROLLED_MAX);
+        provider.show(rows);
     }
 
     /** Sets the text shown when the grid has no rows. */

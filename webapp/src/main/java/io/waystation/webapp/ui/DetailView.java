@@ -1,8 +1,13 @@
 package io.waystation.webapp.ui;
 
 import com.vaadin.flow.router.BeforeEnterEvent;
+import com.vaadin.flow.router.Location;
+import com.vaadin.flow.router.Route;
 
 import io.waystation.management.ManagementException;
+
+import java.util.Objects;
+import java.util.Optional;
 
 /**
  * An automatically refreshing page about one object, such as a topic or node. The {@code name}
@@ -22,6 +27,16 @@ public abstract class DetailView<T> extends LiveView<T> {
     /** Returns the name of the object that this page shows. Thread-safe. */
     protected final String name() {
         return name;
+    }
+
+    /** Returns whether a relative URL leads to this page. */
+    public final boolean isAt(String url) {
+        Location other = new Location(url);
+        return other.getPath()
+                        .equals(
+                                Objects.requireNonNull(getClass().getAnnotation(Route.class))
+                                        .value())
+                && other.getQueryParameters().getSingleParameter("name").equals(Optional.of(name));
     }
 
     protected final ManagementException notFound() {

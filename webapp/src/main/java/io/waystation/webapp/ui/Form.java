@@ -29,6 +29,7 @@ public final class Form {
     private final Div problem = new Div();
     private final List<Check> checks = new ArrayList<>();
     private @Nullable HasValidation rejected;
+    private boolean isDestructive;
 
     private record Check(HasValidation field, BooleanSupplier isValid, String message) {}
 
@@ -45,6 +46,12 @@ public final class Form {
 
     public Form with(Component... components) {
         fields.add(components);
+        return this;
+    }
+
+    /** Marks the action as irreversible. Its button is red, and Enter does not press it. */
+    public Form destructive() {
+        isDestructive = true;
         return this;
     }
 
@@ -101,7 +108,9 @@ public final class Form {
         submit.addThemeVariants(ButtonVariant.LUMO_PRIMARY);
         // Bind the Enter key to the submit button, unless the dialog has a text area or a row
         // filter, where users press Enter without meaning to submit.
-        if (!hasTextArea(fields) && !RowFilter.hasGrids(fields)) {
+        if (isDestructive) {
+            submit.addThemeVariants(ButtonVariant.LUMO_ERROR);
+        } else if (!hasTextArea(fields) && !RowFilter.hasGrids(fields)) {
             submit.addClickShortcut(Key.ENTER).listenOn(dialog);
         }
         if (RowFilter.hasGrids(fields)) {

@@ -42,6 +42,12 @@ public final class Links {
     public static final String JMS_TOPIC = "jms/topic";
     public static final String NODE = "nodes/details";
 
+    /** The prefixes of the message browser's sources. No topic has a colon in its name. */
+    public static final String JMS_SOURCE = "jms:";
+
+    public static final String DEAD_FROM_QUEUE = "jms-dead-queue:";
+    public static final String DEAD_FROM_TOPIC = "jms-dead-topic:";
+
     static final String FILTER = "filter";
 
     private Links() {}
@@ -89,6 +95,17 @@ public final class Links {
         return (kind == DestinationKind.QUEUE ? JMS_QUEUE : JMS_TOPIC) + "?name=" + encode(name);
     }
 
+    /** Returns the name by which the message browser knows a JMS queue. */
+    public static String jmsQueue(String queue) {
+        return JMS_SOURCE + queue;
+    }
+
+    /** Returns the name by which the message browser knows the dead letters of a destination. */
+    public static String jmsDeadLetters(DestinationKind kind, String name) {
+        return (kind == DestinationKind.QUEUE ? DEAD_FROM_QUEUE : DEAD_FROM_TOPIC) + name;
+    }
+
+    /** Returns the URL of the message browser for a topic or a JMS source. */
     public static String messages(String topic) {
         return "messages?topic=" + encode(topic);
     }

@@ -74,6 +74,12 @@ public final class PlanForm {
                         .with(preview);
     }
 
+    /** Marks the change as irreversible; see {@link Form#destructive}. */
+    public PlanForm destructive() {
+        form.destructive();
+        return this;
+    }
+
     /** Returns the underlying form, to add checks to it. */
     public Form form() {
         return form;

@@ -1,20 +1,20 @@
 package io.waystation.webapp.ui;
 
-import io.waystation.management.security.acl.ClientUsers;
-import io.waystation.management.cluster.settings.GroupSettings;
-import io.waystation.management.monitoring.alert.ClusterSettings;
-import io.waystation.management.recovery.site.SiteChanges;
-import io.waystation.management.messaging.jms.JmsManagement;
-import io.waystation.management.cluster.BrokerGroups;
-import io.waystation.management.cluster.settings.NodeSettings;
-import io.waystation.management.messaging.ConsumerGroups;
-import io.waystation.management.messaging.Topics;
 import io.waystation.management.ManagementException;
+import io.waystation.management.cluster.BrokerGroups;
+import io.waystation.management.cluster.settings.GroupSettings;
+import io.waystation.management.cluster.settings.NodeSettings;
 import io.waystation.management.cluster.settings.SettingState;
 import io.waystation.management.core.connect.BrokerGroup;
 import io.waystation.management.core.connect.ConsumerGroup;
 import io.waystation.management.core.connect.Topic;
+import io.waystation.management.messaging.ConsumerGroups;
+import io.waystation.management.messaging.Topics;
+import io.waystation.management.messaging.jms.JmsManagement;
+import io.waystation.management.monitoring.alert.ClusterSettings;
+import io.waystation.management.recovery.site.SiteChanges;
 import io.waystation.management.security.acl.ClientUser;
+import io.waystation.management.security.acl.ClientUsers;
 import io.waystation.management.service.Operator;
 
 import java.util.ArrayList;
@@ -52,9 +52,13 @@ final class SearchIndex {
      */
     record Hit(String name, String detail, String url) {}
 
-    private record Item(String name, String key, String url) {
+    private record Item(String name, String key, String url, String keywords) {
+        Item(String name, String key, String url) {
+            this(name, key, url, "");
+        }
+
         boolean contains(String word) {
-            return lowerCase(name).contains(word) || lowerCase(key).contains(word);
+            return Stream.of(name, key, keywords).anyMatch(text -> lowerCase(text).contains(word));
         }
 
         /** Ranks an exact match first, and then a prefix. */
@@ -79,12 +83,17 @@ final class SearchIndex {
         add("search.page", () -> menu.entries().stream().flatMap(entry -> tabs(entry, operator)));
         add(
                 "topics.name",
-                () -> named(operator.feature(Topics.class).list(false).stream().map(Topic::name), Links::topic));
+                () ->
+                        named(
+                                operator.feature(Topics.class).list(false).stream()
+                                        .map(Topic::name),
+                                Links::topic));
         add(
                 "search.group",
                 () ->
                         named(
-                                operator.feature(ConsumerGroups.class).list().stream().map(ConsumerGroup::name),
+                                operator.feature(ConsumerGroups.class).list().stream()
+                                        .map(ConsumerGroup::name),
                                 Links::consumerGroup));
         add(
                 "search.jms",
@@ -97,18 +106,22 @@ final class SearchIndex {
                                                         "",
                                                         Links.jmsDestination(
                                                                 each.kind(), each.name()))));
-        add("nodes.node", () -> named(operator.feature(NodeSettings.class).nodes().stream(), Links::node));
+        add(
+                "nodes.node",
+                () -> named(operator.feature(NodeSettings.class).nodes().stream(), Links::node));
         add(
                 "overview.group",
                 () ->
                         named(
-                                operator.feature(BrokerGroups.class).list().stream().map(BrokerGroup::name),
+                                operator.feature(BrokerGroups.class).list().stream()
+                                        .map(BrokerGroup::name),
                                 Links::brokerGroup));
         add(
                 "search.clientUser",
                 () ->
                         named(
-                                operator.feature(ClientUsers.class).list().stream().map(ClientUser::accessKey),
+                                operator.feature(ClientUsers.class).list().stream()
+                                        .map(ClientUser::accessKey),
                                 key -> Links.filtered("client-users", key)));
         add(
                 "search.setting",
@@ -125,7 +138,9 @@ final class SearchIndex {
                 "search.nodeSetting",
                 () ->
                         options(
-                                operator.feature(NodeSettings.class).read(List.of(ownNode)).settings(),
+                                operator.feature(NodeSettings.class)
+                                        .read(List.of(ownNode))
+                                        .settings(),
                                 Links.NODE_SETTINGS));
         add(
                 "search.groupSetting",
@@ -174,7 +189,14 @@ final class SearchIndex {
                                                 .map(this::text)
                                                 .collect(Collectors.joining(" › ")),
                                         "",
-                                        "./" + tab.path()));
+                                        "./" + tab.path(),
+                                        keywords(tab)));
+    }
+
+    /** Returns the other words by which users look for a page; empty if it has none. */
+    private String keywords(Menu.Page tab) {
+        String key = "keywords." + tab.titleKey();
+        return text(key).equals("!" + key) ? "" : text(key);
     }
 
     private static Stream<Item> named(Stream<String> names, UnaryOperator<String> url) {

@@ -6,6 +6,8 @@ import com.vaadin.flow.component.datetimepicker.DateTimePicker;
 
 import java.text.DateFormatSymbols;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDateTime;
 import java.util.List;
 import java.util.Locale;
 
@@ -37,5 +39,14 @@ public final class TimeField extends DateTimePicker {
     /** Returns the value in epoch milliseconds, or 0 if the field is empty. */
     public long epochMs() {
         return isEmpty() ? 0 : getValue().atZone(Formats.zone()).toInstant().toEpochMilli();
+    }
+
+    /** Sets the value from a text of epoch milliseconds. Any other text empties the field. */
+    public void setEpochMs(String text) {
+        setValue(
+                text.matches("\\d{1,14}")
+                        ? LocalDateTime.ofInstant(
+                                Instant.ofEpochMilli(Long.parseLong(text)), Formats.zone())
+                        : null);
     }
 }

@@ -148,7 +148,9 @@ public final class AuditFilter implements RequestHandler {
                                 "previewPolicy",
                                 "previewPolicies",
                                 "previewPurge",
-                                "listScheduled" ->
+                                "listScheduled",
+                                "removals",
+                                "summary" ->
                                 null;
                         default -> "CONTROL_RETENTION";
                     };

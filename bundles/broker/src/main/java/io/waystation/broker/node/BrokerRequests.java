@@ -16,6 +16,7 @@ import io.waystation.broker.remoting.admin.RuntimeProcessor;
 import io.waystation.broker.remoting.admin.SettingsProcessor;
 import io.waystation.broker.remoting.admin.StatisticsProcessor;
 import io.waystation.broker.remoting.admin.StorageProcessor;
+import io.waystation.broker.remoting.admin.TopicSummaryProcessor;
 import io.waystation.broker.remoting.admin.UndeleteProcessor;
 import io.waystation.broker.remoting.consume.AssignmentProcessor;
 import io.waystation.broker.remoting.consume.LockProcessor;
@@ -113,7 +114,11 @@ final class BrokerRequests implements RequestHandler {
                         engine.scheduled(),
                         engine.removals(),
                         engine.view(),
-                        sessions);
+                        sessions,
+                        new TopicSummaryProcessor(
+                                engine.storage(),
+                                engine.retention().policies(),
+                                context.traffic().senders()));
         this.deadLetters =
                 new DeadLetterProcessor(context, engine.sends(), engine.deadLetters(), sessions);
         this.heads =

@@ -46,6 +46,7 @@ public final class Traffic {
             List.of(inByTopic, outByReader, bytesByTopic, bytesByReader, sentBackByReader);
     private final RequestStatistics requests = new RequestStatistics();
     private final Acknowledgements acknowledgements = new Acknowledgements();
+    private final Senders senders;
     private volatile Days days;
 
     /**
@@ -61,6 +62,7 @@ public final class Traffic {
     public Traffic(NodeClock clock, ZoneTraffic zones) {
         this.clock = clock;
         this.zones = zones;
+        senders = new Senders(clock);
         days = new Days(today(), 0, 0, 0, 0);
     }
 
@@ -126,6 +128,7 @@ public final class Traffic {
     /** Samples all counters, and rolls the daily totals over when the date changes. */
     public void tick() {
         zones.tick();
+        senders.tick();
         in.tick();
         out.tick();
         waitedUs.tick();
@@ -141,6 +144,7 @@ public final class Traffic {
 
     public void forget(String topic) {
         zones.forget(topic);
+        senders.forget(topic);
 
         String prefix = reader(topic, "");
         for (Map<String, Series> table : tables) {
@@ -151,6 +155,10 @@ public final class Traffic {
     /** Returns the traffic counters per client zone. */
     public ZoneTraffic zones() {
         return zones;
+    }
+
+    public Senders senders() {
+        return senders;
     }
 
     public Acknowledgements acknowledgements() {

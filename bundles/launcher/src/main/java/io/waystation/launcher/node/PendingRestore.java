@@ -75,7 +75,7 @@ final class PendingRestore {
                             NativeLibraries.chooseDirectory(container);
                             try {
                                 List<Restore.Verified> unused =
-                                        restore.run(source, null, restore.defaultOffsetGap(), null);
+                                        restore.run(source, null, Restore.DEFAULT_OFFSET_GAP, null);
                             } finally {
                                 NativeLibraries.cleanUp();
                             }

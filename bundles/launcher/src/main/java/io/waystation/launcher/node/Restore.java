@@ -40,11 +40,11 @@ public record Restore(Home home, Settings settings, List<RestoredGroup> unlisted
     private static final String MEMBERS = ".members";
 
     /**
-     * The default offset gap between the last restored message and the first new message of a
-     * cluster. A site failover uses the same gap. It is assumed to exceed the number of messages
+     * The number of offsets to skip after the restored messages, unless the operator specifies
+     * another. A site failover uses the same gap. It is assumed to exceed the number of messages
      * written since the backup, so that no offset is reused.
      */
-    private static final long CLUSTER_OFFSET_GAP = 1L << 44;
+    public static final long DEFAULT_OFFSET_GAP = 1L << 44;
 
     private static final List<String> CLUSTER_DATA =
             List.of(
@@ -117,14 +117,6 @@ public record Restore(Home home, Settings settings, List<RestoredGroup> unlisted
     /** Returns whether the node has never run. */
     public boolean isNewNode() {
         return Files.notExists(home.container()) && Files.notExists(home.groups());
-    }
-
-    /**
-     * Returns the number of offsets to skip after the restored messages, unless the operator
-     * specifies another number.
-     */
-    public long defaultOffsetGap() {
-        return isClustered() ? CLUSTER_OFFSET_GAP : 0;
     }
 
     /**

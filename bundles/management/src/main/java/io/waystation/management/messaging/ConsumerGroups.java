@@ -23,6 +23,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** Manages the cluster's consumer groups on behalf of one operator. Thread-safe. */
 public final class ConsumerGroups {
@@ -112,6 +113,13 @@ public final class ConsumerGroups {
                                 cluster.admin().members(group).stream()
                                         .map(ConsumerGroups::member)
                                         .toList());
+    }
+
+    /** Counts the connected members of the named groups. */
+    public Map<String, Integer> memberCounts(Collection<String> names) {
+        return Requests.map(List.copyOf(names), name -> Map.entry(name, members(name).size()))
+                .stream()
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
     }
 
     private static Member member(ClientConnection client) {

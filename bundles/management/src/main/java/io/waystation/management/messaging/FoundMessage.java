@@ -1,7 +1,6 @@
 package io.waystation.management.messaging;
 
 import io.waystation.client.ReceivedMessage;
-import io.waystation.client.WaystationException;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Resource;
 
@@ -9,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
@@ -90,14 +90,20 @@ public record FoundMessage(
      * fail the entire page.
      */
     private static BodyText decode(ReceivedMessage message) {
-        try {
-            return BodyText.of(message.body());
-        } catch (WaystationException undecodable) {
-            return new BodyText("", false);
-        }
+        return CompressedBodies.plain(message).map(BodyText::of).orElse(new BodyText("", false));
     }
 
-    boolean hasReadableBody() {
+    /** Returns the body as text, if it is valid UTF-8 or else GBK. */
+    public Optional<String> text() {
+        return isText
+                ? Optional.of(body)
+                : Optional.of(body)
+                        .filter(hex -> !hex.isEmpty())
+                        .flatMap(_ -> BodyText.ofGbk(bodyBytes()));
+    }
+
+    /** Returns false if the body is withheld, or cannot be decompressed. */
+    public boolean hasReadableBody() {
         return isText || !body.isEmpty();
     }
 

@@ -2,10 +2,13 @@ package io.waystation.management.messaging;
 
 import io.waystation.client.Admin;
 import io.waystation.client.GroupTopics;
+import io.waystation.client.WaystationException;
 import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Rejection;
 import io.waystation.management.Resource;
 import io.waystation.management.messaging.TopicMove.Kind;
+import io.waystation.wire.ResponseCode;
 import io.waystation.wire.body.QueueData;
 import io.waystation.wire.body.TopicConfig;
 import io.waystation.wire.message.Names;
@@ -17,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -26,6 +30,9 @@ import java.util.stream.Stream;
  * would be lost.
  */
 final class TopicAssignment {
+
+    /** RocketMQ's consumers refresh their routes every 30 s, and then rebalance within 20 s. */
+    private static final long CONSUMER_MEMORY_MS = TimeUnit.MINUTES.toMillis(1);
 
     private final Admin admin;
     private final Predicate<Resource> isVisible;
@@ -155,6 +162,10 @@ final class TopicAssignment {
         planned.stream()
                 .map(TopicMove::group)
                 .filter(group -> !placement.containsKey(group))
+                .forEach(group -> requireForgotten(topic, group));
+        planned.stream()
+                .map(TopicMove::group)
+                .filter(group -> !placement.containsKey(group))
                 .forEach(group -> copyConsumerGroups(topic, placement.keySet(), group));
         Stream<String> put =
                 isEverywhere ? planned.stream().map(TopicMove::group) : desired.stream();
@@ -170,6 +181,42 @@ final class TopicAssignment {
                                         ? move
                                         : remove(move, placement.getOrDefault(move.group(), model)))
                 .toList();
+    }
+
+    /**
+     * Refuses to bring a topic back while consumers may still hold their offsets in its deleted
+     * queues. The new queues start at 0, so those consumers would skip messages.
+     */
+    private void requireForgotten(String topic, String group) {
+        long leftMs = deletedAtMs(topic, group) + CONSUMER_MEMORY_MS - System.currentTimeMillis();
+        if (leftMs > 0 && leftMs <= 2 * CONSUMER_MEMORY_MS) {
+            throw Reason.CONFLICT.because(
+                    "TOPIC_JUST_REMOVED",
+                    "Topic {0} has just been deleted from broker group {1}, and its consumers would"
+                            + " skip messages there. Repeat this in {2} s",
+                    topic,
+                    group,
+                    Math.ceilDiv(leftMs, 1_000));
+        }
+    }
+
+    /**
+     * Returns 0 if the group has no record of a deletion. A row starts with kind, name and time.
+     */
+    private long deletedAtMs(String topic, String group) {
+        String prefix = "TOPIC " + topic + " ";
+        try {
+            return topicsOf(group).deleted().values().stream()
+                    .filter(row -> row.startsWith(prefix))
+                    .mapToLong(row -> Long.parseLong(row.split(" ", 4)[2]))
+                    .max()
+                    .orElse(0);
+        } catch (WaystationException e) {
+            if (e.responseCode() != ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
+                throw e;
+            }
+            return 0;
+        }
     }
 
     /**

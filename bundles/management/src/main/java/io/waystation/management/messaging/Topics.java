@@ -1,10 +1,10 @@
 package io.waystation.management.messaging;
 
-import io.waystation.management.Default;
 import io.waystation.client.Admin;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
+import io.waystation.management.Default;
 import io.waystation.management.Endpoint;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
@@ -74,12 +74,6 @@ public final class Topics {
 
     public Optional<Topic> find(String name) {
         return context.on(Resource.topic(name)).read(SEE_TOPICS, () -> current(name));
-    }
-
-    /** Returns the number of messages that deleting the topic would discard. */
-    public long previewDelete(String name) {
-        return context.on(Resource.topic(name))
-                .preview(DELETE_TOPIC, () -> cluster.admin().topicCount(name).messages());
     }
 
     /**

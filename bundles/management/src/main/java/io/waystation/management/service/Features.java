@@ -45,6 +45,7 @@ import io.waystation.management.messaging.retention.ScheduledMessages;
 import io.waystation.management.messaging.retention.StorageUsage;
 import io.waystation.management.messaging.retention.TopicRemovals;
 import io.waystation.management.messaging.retention.TopicRetentionActions;
+import io.waystation.management.messaging.summary.Summaries;
 import io.waystation.management.messaging.trace.Traces;
 import io.waystation.management.messaging.undelete.DeletedObjects;
 import io.waystation.management.monitoring.alert.AlertFeature;
@@ -115,7 +116,7 @@ public final class Features {
                             TopicRetentionActions.class,
                             ScheduledMessages.class,
                             TopicRemovals.class),
-                    ManagementFeature.of(StorageUsage.class),
+                    ManagementFeature.of(StorageUsage.class, Summaries.class),
                     ManagementFeature.of(DeletedObjects.class),
                     ManagementFeature.of(Definitions.class));
 

@@ -1,12 +1,11 @@
 package io.waystation.management.service;
 
-import io.waystation.management.lifecycle.setup.NodeSetup;
-import io.waystation.management.cluster.Nodes;
 import io.waystation.management.Change;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Rejection;
 import io.waystation.management.Role;
+import io.waystation.management.cluster.Nodes;
 import io.waystation.management.cluster.RestartCoordinator;
 import io.waystation.management.cluster.config.NodeNetworks;
 import io.waystation.management.cluster.plugin.ClusterPorts;
@@ -32,6 +31,7 @@ import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.management.core.state.KeyValueCache;
 import io.waystation.management.core.state.Setting;
 import io.waystation.management.lifecycle.setup.NodeJoin;
+import io.waystation.management.lifecycle.setup.NodeSetup;
 import io.waystation.management.lifecycle.upgrade.NodeReleases;
 import io.waystation.management.monitoring.alert.Installation;
 import io.waystation.management.monitoring.alert.NodeAlarms;
@@ -55,6 +55,7 @@ import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
@@ -259,7 +260,9 @@ public final class Management {
     public NodeJoin join(String code, String from) {
         requireSetupCode(code, NodeJoin.USER, from);
         Operator operator = delegate(NodeJoin.USER, Role.ADMINISTRATOR, from);
-        return new NodeJoin(operator.feature(NodeSetup.class), () -> operator.feature(Nodes.class).restart(nodeId()));
+        return new NodeJoin(
+                operator.feature(NodeSetup.class),
+                () -> operator.feature(Nodes.class).restart(nodeId()));
     }
 
     private void requireSetupCode(String code, String name, String from) {
@@ -367,6 +370,11 @@ public final class Management {
     /** Returns this node's id. */
     public String nodeId() {
         return settings.node_id();
+    }
+
+    /** Returns this node's home directory. */
+    public Path home() {
+        return Path.of(settings.data_folder(), "..").normalize();
     }
 
     /** Returns this node's zone. */

@@ -131,6 +131,7 @@ final class Sampler implements AutoCloseable {
             thresholds.poll(settings.current());
             consumers.poll(cluster, groups);
             monitoring.updateConsumers(consumers.latest());
+            traffic.updateConsumers(consumers.latest());
         } catch (WaystationException | ManagementException e) {
             LOG.debug("Failed to sample the cluster: {}", e.toString());
         } catch (RuntimeException e) {

@@ -64,6 +64,7 @@ record BridgeDialogs(ConsoleView view) {
         force.setId("force");
         new Form(view, view.getTranslation("bridges.delete", bridge.name()))
                 .with(new Paragraph(view.getTranslation("bridges.deleteHelp")), force)
+                .destructive()
                 .open(
                         "button.bridge-delete",
                         () -> bridges().delete(bridge.name(), force.getValue()));

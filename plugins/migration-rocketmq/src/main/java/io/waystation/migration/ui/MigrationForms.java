@@ -40,6 +40,7 @@ record MigrationForms(ConsoleView view) {
                         topic,
                         ordered,
                         force)
+                .destructive()
                 .open(
                         () -> {
                             Move.Request request =
@@ -79,6 +80,7 @@ record MigrationForms(ConsoleView view) {
                         kept == Side.WAYSTATION ? "finish-migration" : "cancel-migration",
                         waive,
                         force)
+                .destructive()
                 .open(
                         () -> {
                             End.Request request =

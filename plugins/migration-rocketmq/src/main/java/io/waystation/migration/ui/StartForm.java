@@ -152,6 +152,7 @@ final class StartForm {
 
     private void offerRestart() {
         view.confirm(
+                "restart",
                 view.getTranslation("migration.restart"),
                 view.getTranslation("migration.restart.why"),
                 () -> RestartScreen.restartNode(view, MigrationView.PATH, true));

@@ -52,9 +52,13 @@ final class ClusterRestoreTest {
             long last = cluster.send("undone");
 
             for (int round = 1; round <= 2; round++) {
+                List<JsonNode> events = cluster.admin().get("/events").valueStream().toList();
+                assertEquals(isStandalone && round == 1, events.isEmpty(), events.toString());
                 JsonNode plan = Restores.start(cluster, request);
                 assertEquals(strategy, plan.at("/groups/0/strategy").asText());
                 Restores.complete(cluster);
+                List<JsonNode> later = cluster.admin().get("/events").valueStream().toList();
+                assertTrue(later.containsAll(events), events + " are not all in " + later);
 
                 long next = cluster.send("new");
                 assertTrue(next > last + (1L << 43), next + " after " + last);

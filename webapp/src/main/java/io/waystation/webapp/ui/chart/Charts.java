@@ -1,10 +1,13 @@
 package io.waystation.webapp.ui.chart;
 
-import io.waystation.management.monitoring.metrics.History;
+import com.vaadin.flow.component.Component;
+import com.vaadin.flow.component.button.Button;
 import com.vaadin.flow.component.html.Div;
+import com.vaadin.flow.component.html.Span;
 import com.vaadin.flow.component.select.Select;
 
 import io.waystation.management.cluster.MasterChange;
+import io.waystation.management.monitoring.metrics.History;
 import io.waystation.management.monitoring.metrics.Measure;
 import io.waystation.management.monitoring.metrics.Period;
 import io.waystation.management.monitoring.metrics.PrimaryChange;
@@ -25,13 +28,19 @@ import java.util.stream.Stream;
  */
 public final class Charts extends Div {
     private static final long serialVersionUID = 1;
+    private static final String FROM = "event.detail.fromMs";
+    private static final String TO = "event.detail.toMs";
 
-    /** The metric history for one time period, and the recent master changes. */
-    public record Data(Period period, Timeline timeline, List<MasterChange> changes) {}
+    /** What the charts cover: the latest period, or a range in it if {@code toMs} is not 0. */
+    public record Range(Period period, long fromMs, long toMs) {}
+
+    /** The metric history for one range, and the recent master changes. */
+    public record Data(Range range, Timeline timeline, List<MasterChange> changes) {}
 
     private final transient List<Chart> charts;
     private final transient Marks marks = new Marks();
-    private volatile Period period = Period.HOUR;
+    private final Button zoomOut = new Button(getTranslation("charts.zoomOut"));
+    private transient volatile Range range = new Range(Period.HOUR, 0, 0);
     private transient volatile @Nullable Data shown;
     private String shownSubject = "";
 
@@ -41,21 +50,40 @@ public final class Charts extends Div {
         charts.forEach(this::add);
     }
 
-    /** Creates the control that selects the period and refreshes the view. */
-    public Select<Period> periodSelector(ConsoleView view) {
+    /** Creates the controls that select the period, and lets a drag across a chart zoom in. */
+    public Component periodSelector(ConsoleView view) {
+        getElement()
+                .addEventListener(
+                        "zoom",
+                        event ->
+                                change(
+                                        view,
+                                        new Range(
+                                                range.period,
+                                                event.getEventData().path(FROM).asLong(),
+                                                event.getEventData().path(TO).asLong())))
+                .addEventData(FROM)
+                .addEventData(TO);
+        zoomOut.setId("zoom-out");
+        zoomOut.setVisible(false);
+        zoomOut.addClickListener(_ -> change(view, new Range(range.period, 0, 0)));
         Select<Period> select = new Select<>();
         select.setId("period");
         select.setWidth("8rem");
         select.setAriaLabel(getTranslation("charts.period"));
         select.setItems(Period.values());
         select.setItemLabelGenerator(each -> getTranslation("period." + each));
-        select.setValue(period);
-        select.addValueChangeListener(
-                event -> {
-                    period = event.getValue();
-                    view.attempt(view::refresh);
-                });
-        return select;
+        select.setValue(range.period);
+        select.addValueChangeListener(event -> change(view, new Range(event.getValue(), 0, 0)));
+        Span controls = new Span(zoomOut, select);
+        controls.addClassName("period");
+        return controls;
+    }
+
+    private void change(ConsoleView view, Range next) {
+        range = next;
+        zoomOut.setVisible(next.toMs != 0);
+        view.attempt(view::refresh);
     }
 
     /**
@@ -63,17 +91,22 @@ public final class Charts extends Div {
      * no newer samples. Does not need the Vaadin session lock.
      */
     public Data load(Operator operator) {
-        Period requested = period;
+        Range requested = range;
+        History history = operator.feature(History.class);
+        boolean isZoomed = requested.toMs != 0;
         Data last = shown;
         boolean isCurrent =
                 last != null
-                        && last.period == requested
-                        && last.timeline.toMs() == operator.feature(History.class).endMs(requested);
+                        && last.range.equals(requested)
+                        && (isZoomed || last.timeline.toMs() == history.endMs(requested.period));
         if (isCurrent) {
             return new Data(requested, Objects.requireNonNull(last).timeline, marks.latest());
         }
         marks.refresh(operator);
-        Timeline timeline = operator.feature(History.class).read(requested);
+        Timeline timeline =
+                isZoomed
+                        ? history.read(requested.fromMs, requested.toMs)
+                        : history.read(requested.period);
         return new Data(requested, timeline, marks.latest());
     }
 
@@ -106,7 +139,7 @@ public final class Charts extends Div {
 
     private void show(
             Data data, String subject, Predicate<String> lines, Predicate<String> groups) {
-        if (data.period != period || (data.equals(shown) && subject.equals(shownSubject))) {
+        if (!data.range.equals(range) || (data.equals(shown) && subject.equals(shownSubject))) {
             return;
         }
         shown = data;

@@ -1,7 +1,5 @@
 package io.waystation.webapp.ui.cluster;
 
-import io.waystation.management.lifecycle.topology.NodeLifecycle;
-import io.waystation.management.lifecycle.setup.NodeSetup;
 import com.vaadin.flow.component.button.ButtonVariant;
 import com.vaadin.flow.component.grid.GridSingleSelectionModel;
 import com.vaadin.flow.component.grid.GridVariant;
@@ -11,7 +9,9 @@ import com.vaadin.flow.router.Route;
 import io.waystation.management.cluster.BrokerGroups;
 import io.waystation.management.cluster.RoleChange;
 import io.waystation.management.core.connect.BrokerGroup;
+import io.waystation.management.lifecycle.setup.NodeSetup;
 import io.waystation.management.lifecycle.topology.GroupLifecycle;
+import io.waystation.management.lifecycle.topology.NodeLifecycle;
 import io.waystation.management.lifecycle.topology.TopologyReport;
 import io.waystation.management.lifecycle.topology.TopologyReport.GroupEntry;
 import io.waystation.management.service.Operator;
@@ -69,9 +69,12 @@ public final class BrokerGroupsView extends LiveView<BrokerGroupsView.Data> {
         super("brokerGroups.title");
         configureGroups();
         offerRowActions();
-        addToBar(button("storage", () -> Links.open(Links.STORAGE)));
-        if (CurrentUser.operatorOrNull() != null && !operator().feature(NodeSetup.class).isStandalone()) {
-            addToBar(BalancerDialog.button(this));
+
+        if (CurrentUser.operatorOrNull() != null
+                && !operator().feature(NodeSetup.class).isStandalone()) {
+            addToBar(
+                    button("show-settings", () -> Links.open(Links.GROUP_SETTINGS)),
+                    BalancerDialog.button(this));
             action(
                             GroupLifecycle.CREATE_BROKER_GROUP,
                             "create-broker-group",

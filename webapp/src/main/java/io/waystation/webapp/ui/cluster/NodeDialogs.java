@@ -1,6 +1,5 @@
 package io.waystation.webapp.ui.cluster;
 
-import io.waystation.management.cluster.Nodes;
 import com.vaadin.flow.component.checkbox.Checkbox;
 import com.vaadin.flow.component.html.Div;
 import com.vaadin.flow.component.html.Paragraph;
@@ -9,6 +8,7 @@ import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.cluster.HandOver;
 import io.waystation.management.cluster.Node;
+import io.waystation.management.cluster.Nodes;
 import io.waystation.management.service.Operator;
 import io.waystation.spi.text.Text;
 import io.waystation.webapp.ui.ConsoleView;
@@ -47,7 +47,8 @@ record NodeDialogs(ConsoleView view) {
                                 view.inBackground(
                                         () ->
                                                 requireAllHandedOver(
-                                                        operator.feature(Nodes.class).drain(node.id())),
+                                                        operator.feature(Nodes.class)
+                                                                .drain(node.id())),
                                         view.getTranslation("nodes.drained", node.id())));
     }
 
@@ -116,6 +117,7 @@ record NodeDialogs(ConsoleView view) {
                 .with(
                         preview(view.getTranslation("nodes.restartHelp", node.id()), effects(node)),
                         now)
+                .destructive()
                 .open("button.restart", () -> beginRestart(node, now.getValue()));
     }
 

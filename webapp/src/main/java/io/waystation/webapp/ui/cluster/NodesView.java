@@ -1,6 +1,5 @@
 package io.waystation.webapp.ui.cluster;
 
-import io.waystation.management.monitoring.alert.Alarms;
 import com.vaadin.flow.component.UI;
 import com.vaadin.flow.component.grid.Grid;
 import com.vaadin.flow.component.grid.GridVariant;
@@ -21,6 +20,7 @@ import io.waystation.management.lifecycle.topology.HeldSettings;
 import io.waystation.management.lifecycle.topology.NodeLifecycle;
 import io.waystation.management.lifecycle.topology.TopologyReport;
 import io.waystation.management.monitoring.alert.Alarm;
+import io.waystation.management.monitoring.alert.Alarms;
 import io.waystation.management.service.Operator;
 import io.waystation.webapp.ui.CurrentUser;
 import io.waystation.webapp.ui.DataGrid;
@@ -68,7 +68,8 @@ public final class NodesView extends LiveView<NodesView.Data> {
         super("nodes.title");
         configureGrid();
         offerRowActions();
-        if (CurrentUser.operatorOrNull() != null && operator().feature(NodeSetup.class).isStandalone()) {
+        if (CurrentUser.operatorOrNull() != null
+                && operator().feature(NodeSetup.class).isStandalone()) {
             action(
                     NodeSetup.SET_UP_NODE,
                     "set-up",
@@ -78,6 +79,7 @@ public final class NodesView extends LiveView<NodesView.Data> {
             action(Voters.ADD_VOTER, "add-voter", () -> VoterForm.ADD.open(this));
             action(Voters.REMOVE_VOTER, "remove-voter", () -> VoterForm.REMOVE.open(this));
         }
+        addToBar(button("show-settings", () -> Links.open(Links.NODE_SETTINGS)));
         AddNodeView.offerIn(this);
 
         nameServers.setId("name-servers");

@@ -88,6 +88,7 @@ public final class OperationsView extends LiveView<List<Operation>> {
 
     private void cancel(Operation operation) {
         confirm(
+                "stop-operation",
                 getTranslation("operations.cancel", ErrorMessages.translate(operation.title())),
                 getTranslation("operations.cancelHelp"),
                 () -> {

@@ -98,6 +98,7 @@ record PluginForms(ConsoleView view) {
         new Form(view, view.getTranslation("plugins.stop", plugin.name()))
                 .with(nodes, text("plugins.stopHelp"))
                 .require(nodes)
+                .destructive()
                 .open(
                         "button.stop-plugin",
                         () -> {
@@ -116,6 +117,7 @@ record PluginForms(ConsoleView view) {
         isLocal.setVisible(!isOptional);
         new Form(view, view.getTranslation("plugins.remove", plugin.name()))
                 .with(effect, localEffect, isLocal)
+                .destructive()
                 .open(
                         "button.remove-plugin",
                         () -> {
@@ -132,7 +134,8 @@ record PluginForms(ConsoleView view) {
         Checkbox box =
                 new Checkbox(
                         view.getTranslation(
-                                "plugins.onlyThisNode", view.operator().feature(ClusterPlugins.class).node()));
+                                "plugins.onlyThisNode",
+                                view.operator().feature(ClusterPlugins.class).node()));
         box.setId("only-this-node");
         onThisNode.setVisible(false);
         box.addValueChangeListener(

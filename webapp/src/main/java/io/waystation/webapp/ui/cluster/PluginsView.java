@@ -1,6 +1,5 @@
 package io.waystation.webapp.ui.cluster;
 
-import io.waystation.management.cluster.plugin.rollout.ClusterPlugins;
 import com.vaadin.flow.component.button.Button;
 import com.vaadin.flow.component.html.H3;
 import com.vaadin.flow.component.html.Paragraph;
@@ -13,6 +12,7 @@ import io.waystation.management.cluster.plugin.PluginActions;
 import io.waystation.management.cluster.plugin.PluginExtensions.Offer;
 import io.waystation.management.cluster.plugin.PluginPanel;
 import io.waystation.management.cluster.plugin.Plugins;
+import io.waystation.management.cluster.plugin.rollout.ClusterPlugins;
 import io.waystation.management.cluster.plugin.rollout.OptionalPlugins;
 import io.waystation.management.cluster.plugin.rollout.OptionalPlugins.OptionalPluginStatus;
 import io.waystation.management.cluster.plugin.rollout.PluginOverview;
@@ -125,6 +125,7 @@ public final class PluginsView extends LiveView<PluginsView.Data> {
     private void confirmRun(Offer offer, Map<String, String> arguments) {
         PluginActions service = operator().feature(PluginActions.class);
         confirm(
+                "run-action",
                 offer.name(),
                 service.run(offer.plugin(), offer.name(), arguments, true).result(),
                 () -> {

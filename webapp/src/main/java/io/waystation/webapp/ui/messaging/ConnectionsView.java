@@ -148,6 +148,7 @@ public final class ConnectionsView extends LiveView<ConnectionsView.Data> {
 
     private void disconnect(ConnectedClient client) {
         confirm(
+                "disconnect",
                 getTranslation("connections.disconnect", client.address()),
                 getTranslation("connections.disconnectHelp"),
                 () -> {
@@ -171,7 +172,8 @@ public final class ConnectionsView extends LiveView<ConnectionsView.Data> {
         Query asked = query;
         return new Data(
                 asked,
-                operator.feature(Connections.class).list(asked.filter, asked.order, asked.offset, PAGE_SIZE));
+                operator.feature(Connections.class)
+                        .list(asked.filter, asked.order, asked.offset, PAGE_SIZE));
     }
 
     @Override

@@ -18,10 +18,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * The message browser's check boxes and buttons for dead letters. The bar's buttons act on the
- * checked messages or, if there are none, all pending ones. Callers must hold the session lock.
+ * checked messages or, if there are none, on all pending ones that the search has found. Callers
+ * must hold the session lock.
  */
 final class DeadLetterActions {
 
@@ -33,21 +35,28 @@ final class DeadLetterActions {
     /** The positions of the checked messages, on any page. */
     private final Set<String> checked = new LinkedHashSet<>();
 
+    private final Supplier<List<String>> matches;
     private Optional<String> group = Optional.empty();
+    private boolean isFiltered;
 
-    /** Adds the buttons to the view's bar, and the check boxes as the grid's next column. */
-    DeadLetterActions(ConsoleView view, Grid<MessageSummary> grid) {
+    /**
+     * Adds the buttons to the view's bar, and the check boxes as the grid's next column.
+     *
+     * @param matches supplies the positions of the pending dead letters that a filter finds
+     */
+    DeadLetterActions(ConsoleView view, Grid<MessageSummary> grid, Supplier<List<String>> matches) {
+        this.matches = matches;
         this.view = view;
         discard =
                 view.action(
                         DeadLetters.DISCARD_DEAD_LETTERS,
                         "discard-all",
-                        () -> discard(selection()));
+                        () -> withSelection(this::discard));
         redeliver =
                 view.action(
                         DeadLetters.REDELIVER_DEAD_LETTERS,
                         "redeliver-all",
-                        () -> redeliver(selection()));
+                        () -> withSelection(this::redeliver));
         redeliver.addThemeVariants(ButtonVariant.LUMO_PRIMARY);
         column = grid.addComponentColumn(this::checkbox).setWidth("3.25rem").setFlexGrow(0);
     }
@@ -73,16 +82,12 @@ final class DeadLetterActions {
                         Messages.RESEND_MESSAGE, "resend-to-all", _ -> group.isPresent(), resend);
     }
 
-    private static String position(MessageSummary row) {
-        return row.brokerGroup() + "/" + row.queue() + "/" + row.offset();
-    }
-
     private static DeadLetterSelection only(MessageSummary row) {
-        return DeadLetterSelection.ofPositions(List.of(position(row)));
+        return DeadLetterSelection.ofPositions(List.of(row.position()));
     }
 
     private Checkbox checkbox(MessageSummary row) {
-        String position = position(row);
+        String position = row.position();
         Checkbox box = new Checkbox(checked.contains(position));
         box.getElement().setAttribute("data-position", position);
         box.setAriaLabel(view.getTranslation("redelivery.select", position));
@@ -99,7 +104,8 @@ final class DeadLetterActions {
     }
 
     /** Starts with an empty selection, and hides the controls unless the topic has dead letters. */
-    void show(String topic) {
+    void show(String topic, boolean hasFilter) {
+        isFiltered = hasFilter;
         group =
                 ConsumerGroup.ofDeadLetters(topic)
                         .filter(_ -> view.operator().may(DeadLetters.REDELIVER_DEAD_LETTERS));
@@ -113,18 +119,26 @@ final class DeadLetterActions {
     private void updateLabel() {
         discard.setText(
                 checked.isEmpty()
-                        ? view.getTranslation("button.discard-all")
+                        ? view.getTranslation(isFiltered ? "discard.matches" : "button.discard-all")
                         : view.getTranslation("discard.selected", checked.size()));
         redeliver.setText(
                 checked.isEmpty()
-                        ? view.getTranslation("button.redeliver-all")
+                        ? view.getTranslation(
+                                isFiltered ? "redelivery.matches" : "button.redeliver-all")
                         : view.getTranslation("redelivery.selected", checked.size()));
     }
 
-    private DeadLetterSelection selection() {
-        return checked.isEmpty()
-                ? DeadLetterSelection.ALL
-                : DeadLetterSelection.ofPositions(List.copyOf(checked));
+    private void withSelection(Consumer<DeadLetterSelection> action) {
+        if (checked.isEmpty() && !isFiltered) {
+            action.accept(DeadLetterSelection.ALL);
+            return;
+        }
+        List<String> positions = checked.isEmpty() ? matches.get() : List.copyOf(checked);
+        if (positions.isEmpty()) {
+            view.showInfo(view.getTranslation("messages.nothingPending"));
+        } else {
+            action.accept(DeadLetterSelection.ofPositions(positions));
+        }
     }
 
     private void redeliver(DeadLetterSelection selection) {
@@ -140,6 +154,7 @@ final class DeadLetterActions {
             return;
         }
         view.confirm(
+                "discard-letter",
                 view.getTranslation("discard.title", count, name),
                 view.getTranslation("discard.help"),
                 () -> {

@@ -1,9 +1,11 @@
 package io.waystation.webapp.ui.messaging;
 
 import com.vaadin.flow.component.Component;
+import com.vaadin.flow.component.button.Button;
 import com.vaadin.flow.component.html.Span;
 import com.vaadin.flow.router.Route;
 
+import io.waystation.management.Resource;
 import io.waystation.management.core.connect.ConsumerGroup;
 import io.waystation.management.core.connect.Load;
 import io.waystation.management.messaging.ConsumerGroups;
@@ -13,7 +15,13 @@ import io.waystation.management.messaging.QueueLag;
 import io.waystation.management.messaging.browse.BulkResend;
 import io.waystation.management.messaging.browse.DeadLetterSelection;
 import io.waystation.management.messaging.browse.DeadLetters;
+import io.waystation.management.messaging.retention.TopicRemovals;
+import io.waystation.management.messaging.summary.Summaries;
+import io.waystation.management.monitoring.alert.Alarms;
+import io.waystation.management.monitoring.alert.ClusterAlarm;
 import io.waystation.management.monitoring.metrics.Measure;
+import io.waystation.management.security.quota.QuotaStatus;
+import io.waystation.management.security.quota.Quotas;
 import io.waystation.management.service.Operator;
 import io.waystation.webapp.ui.DataGrid;
 import io.waystation.webapp.ui.DetailView;
@@ -22,17 +30,24 @@ import io.waystation.webapp.ui.Formats;
 import io.waystation.webapp.ui.Links;
 import io.waystation.webapp.ui.MainLayout;
 import io.waystation.webapp.ui.Panel;
+import io.waystation.webapp.ui.RowActions;
 import io.waystation.webapp.ui.Rows;
 import io.waystation.webapp.ui.chart.Charts;
+import io.waystation.webapp.ui.monitoring.AlarmList;
 
 import java.util.List;
 
-/** One consumer group: its lag, offsets, members and dead letters. */
+/** One consumer group: its alarms, lag, offsets, members, limits and dead letters. */
 @Route(value = Links.CONSUMER_GROUP, layout = MainLayout.class)
 public final class GroupView extends DetailView<GroupView.Data> {
     private static final long serialVersionUID = 1;
 
     record Data(
+            ConsumerGroup settings,
+            List<ClusterAlarm> alarms,
+            List<QuotaStatus> rates,
+            long retrying,
+            TopicRemovals.Report removals,
             Load load,
             List<QueueLag> queues,
             List<QueueHeads.QueueHead> heads,
@@ -45,6 +60,7 @@ public final class GroupView extends DetailView<GroupView.Data> {
     private final Span lagTime = figures.figure("lag-time", "groups.lagTime");
     private final Span rate = figures.figure("rate", "groups.perSecond");
     private final Span memberCount = figures.figure("member-count", "groups.members");
+    private final Span retrying = figures.figure("retrying", "groups.retrying");
     private final Span deadLetters = figures.figure("dead-letter-count", "groups.deadLetters");
     private final Charts charts = new Charts(Measure.BACKLOG, Measure.GROUP_OUT);
     private final Rows<QueueLag> queues =
@@ -58,6 +74,11 @@ public final class GroupView extends DetailView<GroupView.Data> {
     private final Rows<ConsumerGroups.Member> members = new Rows<>(ConsumerGroups.Member::clientId);
 
     private final QueueHeadGrid heads = new QueueHeadGrid(this);
+    private final AlarmList alarms = new AlarmList(this);
+    private final LimitsTable limits = new LimitsTable();
+    private final RemovalsTable removals = new RemovalsTable();
+    private final Button browseDead;
+    private final Button redeliver;
     private long shownAtMs;
 
     public GroupView() {
@@ -67,21 +88,33 @@ public final class GroupView extends DetailView<GroupView.Data> {
                 ConsumerGroups.RESET_OFFSETS,
                 "reset-offsets",
                 () -> new OffsetResetForm(this, name()).open());
+        browseDead =
+                action(
+                        Messages.SEE_MESSAGES,
+                        "dead-letters",
+                        () -> Links.open(Links.messages(find(operator()).deadLetters())));
+        redeliver =
+                action(
+                        DeadLetters.REDELIVER_DEAD_LETTERS,
+                        "redeliver-all",
+                        () -> RedeliveryDialog.open(this, name(), DeadLetterSelection.ALL));
+        GroupDialogs dialogs = new GroupDialogs(this);
+        action(ConsumerGroups.CHANGE_GROUP, "change-group", () -> dialogs.change(find(operator())));
         action(
-                Messages.SEE_MESSAGES,
-                "dead-letters",
-                () -> Links.open(Links.messages(find(operator()).deadLetters())));
-        action(
-                DeadLetters.REDELIVER_DEAD_LETTERS,
-                "redeliver-all",
-                () -> RedeliveryDialog.open(this, name(), DeadLetterSelection.ALL));
+                ConsumerGroups.DELETE_GROUP,
+                "delete-group",
+                () -> dialogs.delete(find(operator()), () -> Links.open("groups")));
         add(
                 new PartialFiguresNotice(),
+                alarms,
                 figures,
                 charts,
                 new Panel(getTranslation("heads.title"), heads),
                 new Panel(getTranslation("groups.offsets"), queueGrid()),
-                new Panel(getTranslation("groups.members"), memberGrid()));
+                Panel.row(
+                        new Panel(getTranslation("groups.members"), memberGrid()),
+                        new Panel(getTranslation("limits.title"), limits)),
+                new Panel(getTranslation("groups.removedDeadLetters"), removals));
     }
 
     private Component queueGrid() {
@@ -95,6 +128,12 @@ public final class GroupView extends DetailView<GroupView.Data> {
         grid.number("groups.next", row -> row.progress().next());
         grid.number("groups.lag", row -> row.progress().lag());
         grid.quantity("groups.lagTime", row -> row.lagMs(shownAtMs), Formats::duration);
+        new RowActions<QueueLag>(this)
+                .add(
+                        ConsumerGroups.RESET_OFFSETS,
+                        "reset-queue",
+                        row -> new OffsetResetForm(this, name()).open(row.progress()))
+                .appendTo(grid, queues);
         return grid;
     }
 
@@ -115,9 +154,15 @@ public final class GroupView extends DetailView<GroupView.Data> {
 
     @Override
     public Data fetch(Operator operator) {
-        String group = find(operator).name();
+        ConsumerGroup settings = find(operator);
+        String group = settings.name();
         ConsumerGroups groups = operator.feature(ConsumerGroups.class);
         return new Data(
+                settings,
+                operator.feature(Alarms.class).summaryOf(Resource.group(group)),
+                operator.feature(Quotas.class).of(Resource.group(group)),
+                operator.feature(Summaries.class).ofGroup(group).retrying(),
+                operator.feature(TopicRemovals.class).of(settings.deadLetters()),
                 groups.loads(List.of(group)).getOrDefault(group, Load.UNKNOWN),
                 groups.lag(group),
                 operator.feature(QueueHeads.class).list(group),
@@ -129,6 +174,22 @@ public final class GroupView extends DetailView<GroupView.Data> {
     @Override
     public void show(Data data) {
         shownAtMs = System.currentTimeMillis();
+        alarms.show(data.alarms);
+        browseDead.setVisible(data.deadLetters.total() > 0);
+        redeliver.setVisible(
+                data.deadLetters.pending() > 0
+                        && operator().may(DeadLetters.REDELIVER_DEAD_LETTERS));
+        retrying.setText(Formats.number(data.retrying));
+        limits.show(
+                List.of(
+                        limits.own("groups.retries", Formats.number(data.settings.retriesMax())),
+                        limits.own(
+                                "limits.retryDelays",
+                                data.settings.retryDelays().isEmpty()
+                                        ? getTranslation("retention.default")
+                                        : data.settings.retryDelays())),
+                data.rates);
+        removals.show(data.removals);
         lag.setText(Formats.number(data.load.messages()));
         lagTime.setText(Formats.duration(QueueLag.maxLagMs(data.queues, shownAtMs)));
         rate.setText(Formats.decimal(data.load.perSecond()));

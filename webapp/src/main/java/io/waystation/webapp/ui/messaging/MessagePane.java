@@ -6,13 +6,23 @@ import com.vaadin.flow.component.html.Pre;
 
 import io.waystation.management.messaging.FoundMessage;
 import io.waystation.management.messaging.browse.BodyFormat;
+import io.waystation.management.messaging.jms.JmsBrowser;
+import io.waystation.management.messaging.jms.JmsMessage;
+import io.waystation.webapp.ui.CopyButton;
 import io.waystation.webapp.ui.Formats;
 
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
-/** The body and properties of the selected message. */
+/** The body and properties of the selected message, of a topic or of JMS. */
 final class MessagePane extends Div {
     private static final long serialVersionUID = 1;
+    private static final Set<String> TIMES =
+            Set.of("JMSTimestamp", "JMSDeliveryTime", "JMSExpiration");
     private static final int BODY_CHARS_MAX = 100_000;
 
     MessagePane() {
@@ -24,23 +34,93 @@ final class MessagePane extends Div {
     void show(FoundMessage message) {
         removeAll();
         add(new H3(getTranslation("messages.body")));
-        String body = message.body();
+        Optional<String> text = message.text();
         if (message.isBodyWithheld()) {
             note(getTranslation("roles.bodyWithheldHelp"));
-        } else if (!message.isText()) {
-            note(getTranslation(body.isEmpty() ? "messages.unreadable" : "messages.hex"));
+        } else if (!message.hasReadableBody()) {
+            note(getTranslation("messages.unreadable"));
+        } else {
+            if (!message.isText()) {
+                note(getTranslation(text.isPresent() ? "messages.gbk" : "messages.hex"));
+            }
+            body(text.orElse(message.body()), text.isPresent(), true);
         }
-        if (body.length() > BODY_CHARS_MAX) {
-            note(getTranslation("messages.truncated", BODY_CHARS_MAX, body.length()));
-            body = body.substring(0, BODY_CHARS_MAX);
-        }
-        add(new Pre(message.isText() ? BodyFormat.indent(body) : BodyFormat.hexDump(body)));
         add(
                 new H3(getTranslation("messages.properties")),
                 new Pre(MessageForm.lines(new TreeMap<>(message.properties()))));
         note(getTranslation("messages.born", Formats.preciseTime(message.bornAtMs())));
         note(getTranslation("messages.offsetId", message.brokerId()));
         setVisible(true);
+    }
+
+    void show(JmsMessage message) {
+        removeAll();
+        add(new H3(getTranslation("messages.body")));
+        note(
+                getTranslation(
+                        "jms.bodyHelp",
+                        message.bodyType(),
+                        Formats.bytes(message.bodyBytes()),
+                        Formats.bytes(JmsBrowser.PREVIEW_BYTES_MAX)));
+        if (message.isBodyWithheld()) {
+            note(getTranslation("roles.bodyWithheldHelp"));
+        } else {
+            body(
+                    message.preview(),
+                    message.bodyType().equals("text"),
+                    message.bodyBytes() <= JmsBrowser.PREVIEW_BYTES_MAX);
+        }
+        JmsMessage.DeadLetter dead = message.deadLetter();
+        if (dead != null) {
+            Map<String, String> facts = new LinkedHashMap<>();
+            facts.put(
+                    getTranslation("jms.origin"),
+                    (dead.originKind() + " " + dead.origin() + " " + dead.subscription()).strip());
+            facts.put(getTranslation("jms.reason"), dead.reason());
+            facts.put(getTranslation("jms.failedAt"), Formats.preciseTime(dead.failedAtMs()));
+            facts.put(getTranslation("jms.deliveries"), Formats.number(dead.deliveries()));
+            section("jms.deadLetter", facts);
+        }
+        Map<String, String> headers = new LinkedHashMap<>(message.headers());
+        headers.replaceAll(
+                (name, value) ->
+                        TIMES.contains(name)
+                                ? Formats.preciseTime(Long.parseLong(value))
+                                : Formats.orNone(value));
+        section("jms.headers", headers);
+        Map<String, String> properties = new LinkedHashMap<>();
+        message.properties()
+                .forEach(
+                        (name, value) ->
+                                properties.put(
+                                        name + " (" + message.propertyTypes().get(name) + ")",
+                                        value));
+        section("jms.properties", properties);
+        setVisible(true);
+    }
+
+    /** Adds a body. Only a whole one can be copied, and the copy is not indented. */
+    private void body(String content, boolean isText, boolean isWhole) {
+        String shown = content.substring(0, Math.min(content.length(), BODY_CHARS_MAX));
+        if (shown.length() < content.length()) {
+            note(getTranslation("messages.truncated", BODY_CHARS_MAX, content.length()));
+        } else if (isWhole && !content.isEmpty()) {
+            Pre exact = new Pre(content);
+            exact.setId("message-body");
+            exact.addClassName("copy-source");
+            add(new CopyButton(exact), exact);
+        }
+        add(new Pre(isText ? BodyFormat.indent(shown) : BodyFormat.hexDump(shown)));
+    }
+
+    private void section(String titleKey, Map<String, String> values) {
+        add(
+                new H3(getTranslation(titleKey)),
+                new Pre(
+                        Formats.orNone(
+                                values.entrySet().stream()
+                                        .map(each -> each.getKey() + " = " + each.getValue())
+                                        .collect(Collectors.joining("\n")))));
     }
 
     private void note(String text) {

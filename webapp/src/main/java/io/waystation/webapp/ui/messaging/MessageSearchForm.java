@@ -7,15 +7,20 @@ import com.vaadin.flow.component.combobox.ComboBox;
 import com.vaadin.flow.component.html.Div;
 import com.vaadin.flow.component.select.Select;
 import com.vaadin.flow.component.textfield.TextField;
+import com.vaadin.flow.router.QueryParameters;
 
 import io.waystation.management.messaging.browse.MessageBrowser;
 import io.waystation.management.messaging.browse.MessageQuery;
 import io.waystation.management.service.Operator;
 import io.waystation.webapp.ui.ConsoleView;
+import io.waystation.webapp.ui.Links;
 import io.waystation.webapp.ui.TimeField;
 
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /** The search criteria of the message browser. */
 final class MessageSearchForm extends Div {
@@ -34,12 +39,18 @@ final class MessageSearchForm extends Div {
     private final TopicPicker topic = new TopicPicker("topic");
     private final Select<Mode> mode = new Select<>();
     private final TextField text = field("what", "messages.text");
+    private final TextField selector = field("selector", "jms.selector");
     private final TextField tag = field("tag", "messages.tag");
     private final ComboBox<String> queue = new ComboBox<>(getTranslation("groups.queue"));
     private final TextField offset = field("offset", "messages.startOffset");
     private final TimeField from = new TimeField("from", "messages.from");
     private final TimeField to = new TimeField("to", "messages.to");
     private final Div range = new Div(from, to, queue, offset);
+
+    private final Button findTrace;
+
+    /** Whether the fields are being set from the URL, which must start only one search. */
+    private boolean isRestoring;
 
     MessageSearchForm(ConsoleView view, Runnable search, Runnable trace) {
         addClassNames("panel", "search");
@@ -55,19 +66,21 @@ final class MessageSearchForm extends Div {
         configureMode();
         topic.addValueChangeListener(
                 event -> {
+                    showFields();
                     queue.setItems(List.of());
-                    if (!topic().isEmpty() && view.attempt(search)) {
+                    if (!isRestoring && !topic().isEmpty() && view.attempt(search)) {
                         view.attempt(() -> loadQueues(view.operator()));
                     }
                 });
         Button find = view.button("find", search);
         find.addThemeVariants(ButtonVariant.LUMO_PRIMARY);
-        find.addClickShortcut(Key.ENTER).listenOn(text, tag, offset).resetFocusOnActiveElement();
+        find.addClickShortcut(Key.ENTER)
+                .listenOn(text, tag, offset, selector)
+                .resetFocusOnActiveElement();
         // Unlike a row's action, this also finds a message that is in no queue.
-        Button findTrace = view.button("find-trace", trace);
-        findTrace.setVisible(false);
-        mode.addValueChangeListener(event -> findTrace.setVisible(!isScan()));
-        add(new Div(topic, mode, text, tag, find, findTrace), range);
+        findTrace = view.button("find-trace", trace);
+        showFields();
+        add(new Div(topic, mode, text, tag, selector, find, findTrace), range);
     }
 
     private TextField field(String id, String labelKey) {
@@ -85,24 +98,75 @@ final class MessageSearchForm extends Div {
         mode.setValue(Mode.NEWEST);
         mode.addValueChangeListener(
                 event -> {
-                    range.setVisible(isScan());
-                    tag.setVisible(isScan());
+                    showFields();
                     text.setLabel(
                             getTranslation(isScan() ? "messages.text" : "messages.by." + mode()));
                 });
     }
 
+    private void showFields() {
+        boolean isTopic = !JmsResults.isSource(topic());
+        mode.setVisible(isTopic);
+        text.setVisible(isTopic);
+        tag.setVisible(isTopic && isScan());
+        range.setVisible(isTopic && isScan());
+        findTrace.setVisible(isTopic && !isScan());
+        selector.setVisible(topic().startsWith(Links.JMS_SOURCE));
+    }
+
     private void loadQueues(Operator operator) {
+        if (JmsResults.isSource(topic())) {
+            return;
+        }
         queue.setItems(
                 operator.feature(MessageBrowser.class).queues(topic()).stream()
                         .map(MessageBrowser.QueueState::name)
                         .toList());
     }
 
-    /** Loads the list of topics, and searches the initial topic if one is given. */
-    void open(Operator operator, Optional<String> initialTopic) {
-        topic.load(operator);
-        initialTopic.ifPresent(topic::setValue);
+    /** Loads the choices, and sets the fields to the criteria of a URL. */
+    void restore(Operator operator, QueryParameters url) {
+        UnaryOperator<String> value = name -> url.getSingleParameter(name).orElse("");
+        isRestoring = true;
+        try {
+            topic.loadWithJms(operator);
+            topic.setValue(url.getSingleParameter("topic").orElse(null));
+            mode.setValue(
+                    Stream.of(Mode.values())
+                            .filter(each -> each.name().equals(value.apply("by")))
+                            .findFirst()
+                            .orElse(Mode.NEWEST));
+            textFields().forEach((name, field) -> field.setValue(value.apply(name)));
+            from.setEpochMs(value.apply("from"));
+            to.setEpochMs(value.apply("to"));
+            if (!topic().isEmpty()) {
+                loadQueues(operator);
+                queue.setValue(url.getSingleParameter("queue").orElse(null));
+            }
+        } finally {
+            isRestoring = false;
+        }
+    }
+
+    /** Returns the criteria in the form that {@link #restore} reads. */
+    QueryParameters toUrl() {
+        Map<String, String> all = new TreeMap<>();
+        all.put("topic", topic());
+        all.put("by", mode() == Mode.NEWEST ? "" : mode().name());
+        all.put("queue", queue.getOptionalValue().orElse(""));
+        all.put("from", from.isEmpty() ? "" : Long.toString(from.epochMs()));
+        all.put("to", to.isEmpty() ? "" : Long.toString(to.epochMs()));
+        textFields().forEach((name, field) -> all.put(name, field.getValue().strip()));
+        all.values().removeIf(String::isEmpty);
+        return QueryParameters.simple(all);
+    }
+
+    private Map<String, TextField> textFields() {
+        return Map.of("text", text, "tag", tag, "offset", offset, "selector", selector);
+    }
+
+    String selector() {
+        return selector.getValue().strip();
     }
 
     /** Marks the invalid fields, and returns true if all are valid. */
@@ -137,6 +201,12 @@ final class MessageSearchForm extends Div {
 
     Mode mode() {
         return mode.getValue();
+    }
+
+    /** Returns whether a scan has a criterion besides the topic. */
+    boolean isFiltered() {
+        return toUrl().getParameters().keySet().stream()
+                .anyMatch(name -> !name.equals("topic") && !name.equals("by"));
     }
 
     boolean isScan() {

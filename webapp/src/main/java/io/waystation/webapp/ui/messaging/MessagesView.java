@@ -1,6 +1,5 @@
 package io.waystation.webapp.ui.messaging;
 
-import io.waystation.management.messaging.trace.Traces;
 import com.vaadin.flow.component.UI;
 import com.vaadin.flow.component.button.Button;
 import com.vaadin.flow.component.checkbox.Checkbox;
@@ -11,6 +10,7 @@ import com.vaadin.flow.component.html.Span;
 import com.vaadin.flow.function.ValueProvider;
 import com.vaadin.flow.router.AfterNavigationEvent;
 import com.vaadin.flow.router.AfterNavigationObserver;
+import com.vaadin.flow.router.Location;
 import com.vaadin.flow.router.Route;
 
 import io.waystation.management.ManagementException;
@@ -22,6 +22,7 @@ import io.waystation.management.messaging.browse.BulkResend;
 import io.waystation.management.messaging.browse.MessageBrowser;
 import io.waystation.management.messaging.browse.MessagePage;
 import io.waystation.management.messaging.browse.MessageSummary;
+import io.waystation.management.messaging.trace.Traces;
 import io.waystation.management.service.Operator;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.DataGrid;
@@ -44,19 +45,24 @@ import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** The message browser: searches, traces, tails, exports and resends a topic's messages. */
+/**
+ * The message browser: searches, traces, tails, exports and resends a topic's messages, and pages
+ * through JMS queues. Its URL has the criteria of the last search.
+ */
 @Route(value = "messages", layout = MainLayout.class)
 public final class MessagesView extends ConsoleView implements AfterNavigationObserver {
     private static final long serialVersionUID = 1;
     private static final int PAGE_SIZE = 50;
 
-    /** A page's start cursor, and the number of messages scanned for the preceding pages. */
-    private record Position(String cursor, long scanned) {}
+    /**
+     * A page's start cursor, and the messages that were scanned and unreadable in the preceding
+     * pages.
+     */
+    private record Position(String cursor, long scanned, long unreadable) {}
 
     private final MessageSearchForm form =
             new MessageSearchForm(this, this::search, this::traceSearched);
-    private final Rows<MessageSummary> rows =
-            new Rows<>(row -> row.brokerGroup() + "/" + row.queue() + "/" + row.offset());
+    private final Rows<MessageSummary> rows = new Rows<>(MessageSummary::position);
     private final Grid<MessageSummary> grid = new Grid<>(rows);
     private final MessagePane pane = new MessagePane();
     private final Checkbox live = new Checkbox(getTranslation("messages.live"));
@@ -64,6 +70,10 @@ public final class MessagesView extends ConsoleView implements AfterNavigationOb
     private final Span status = new Span();
     private final Button previous = button("previous-page", () -> showPage(this.pageIndex - 1));
     private final Button next = button("next-page", () -> showPage(this.pageIndex + 1));
+    private final Div results = new Div(grid, pane);
+    private final Div pager = new Div();
+    private final transient JmsResults jms = new JmsResults(this);
+    private final Button send;
     private final Button resendAll;
     private final transient DeadLetterActions deadLetters;
     private final transient List<Position> positions = new ArrayList<>();
@@ -87,15 +97,14 @@ public final class MessagesView extends ConsoleView implements AfterNavigationOb
         export.setText(getTranslation("button.export-json"));
         status.setId("page-status");
         addToBar(live, export);
-        action(Messages.SEND_MESSAGE, "send-message", this::send);
+        send = action(Messages.SEND_MESSAGE, "send-message", this::send);
         resendAll = action(Messages.RESEND_MESSAGE, "resend-all", this::resendAll);
-        deadLetters = new DeadLetterActions(this, grid);
+        deadLetters = new DeadLetterActions(this, grid, this::shownDeadLetters);
         configureGrid();
-        Div results = new Div(grid, pane);
         results.addClassName("results");
-        Div pager = new Div(status, sortNotice(), previous, next);
+        pager.add(status, sortNotice(), previous, next);
         pager.addClassName("pager");
-        add(form, results, pager);
+        add(form);
         clear();
         Ticker.whileAttached(this, this::tail);
     }
@@ -188,8 +197,21 @@ public final class MessagesView extends ConsoleView implements AfterNavigationOb
         rows.show(List.of());
         status.setText("");
         export.setVisible(false);
-        Stream.of(previous, next, resendAll).forEach(button -> button.setEnabled(false));
-        deadLetters.show(topic);
+        Stream.of(previous, next).forEach(button -> button.setEnabled(false));
+        resendAll.setVisible(false);
+        boolean isJms = JmsResults.isSource(topic);
+        // Only one of the two is attached, because their parts have the same ids.
+        remove(
+                getChildren()
+                        .filter(
+                                child ->
+                                        child.hasClassName("results")
+                                                || child.hasClassName("pager"))
+                        .toList());
+        add(isJms ? jms.results : results, isJms ? jms.pager : pager);
+        live.setVisible(!isJms);
+        send.setVisible(!isJms && may(Messages.SEND_MESSAGE));
+        deadLetters.show(topic, !form.isScan() || form.isFiltered());
         boolean hasDeadLetters = ConsumerGroup.ofDeadLetters(topic).isPresent();
         grid.getColumnByKey("state").setVisible(hasDeadLetters);
         resendAll.setText(
@@ -204,7 +226,15 @@ public final class MessagesView extends ConsoleView implements AfterNavigationOb
     private void search() {
         topic = form.topic();
         clear();
-        if (!form.validate()) {
+        if (!JmsResults.isSource(topic) && !form.validate()) {
+            return;
+        }
+        UI.getCurrent()
+                .getPage()
+                .getHistory()
+                .replaceState(null, new Location("messages", form.toUrl()));
+        if (JmsResults.isSource(topic)) {
+            jms.search(topic, form.selector());
             return;
         }
         if (form.mode() != MessageSearchForm.Mode.NEWEST) {
@@ -235,9 +265,9 @@ public final class MessagesView extends ConsoleView implements AfterNavigationOb
         MessageBrowser browser = operator().feature(MessageBrowser.class);
         selection = found;
         positions.clear();
-        positions.add(new Position(found.cursor(), 0));
+        positions.add(new Position(found.cursor(), 0, 0));
         export.setHref(new MessageExport(sink -> browser.export(found, sink)));
-        resendAll.setEnabled(found.messages() > 0);
+        resendAll.setVisible(found.messages() > 0 && may(Messages.RESEND_MESSAGE));
         show(found, 0, page);
     }
 
@@ -257,9 +287,10 @@ public final class MessagesView extends ConsoleView implements AfterNavigationOb
     private void show(MessageBrowser.Selection current, int index, MessagePage page) {
         long before = positions.get(index).scanned;
         long end = before + page.scanned();
+        long unreadable = positions.get(index).unreadable + page.unreadable();
         pageIndex = index;
         positions.subList(index + 1, positions.size()).clear();
-        positions.add(new Position(page.next(), end));
+        positions.add(new Position(page.next(), end, unreadable));
         rows.show(page.messages());
         previous.setEnabled(index > 0);
         next.setEnabled(!page.next().isEmpty());
@@ -271,7 +302,25 @@ public final class MessagesView extends ConsoleView implements AfterNavigationOb
                 page.scanned() == 0
                         ? ""
                         : getTranslation(
-                                key, before + 1, end, current.messages(), page.messages().size()));
+                                        key,
+                                        before + 1,
+                                        end,
+                                        current.messages(),
+                                        page.messages().size())
+                                + (unreadable == 0
+                                        ? ""
+                                        : " " + getTranslation("messages.unsearched", unreadable)));
+    }
+
+    /** Returns the pending dead letters that the search has found, on all its pages. */
+    private List<String> shownDeadLetters() {
+        MessageBrowser.Selection current = selection;
+        return current == null
+                ? rows.getItems().stream()
+                        .filter(row -> !row.resent())
+                        .map(MessageSummary::position)
+                        .toList()
+                : operator().feature(MessageBrowser.class).pendingMatches(current);
     }
 
     private void setTailing(boolean on) {
@@ -288,10 +337,12 @@ public final class MessagesView extends ConsoleView implements AfterNavigationOb
             return;
         }
         try {
-            MessageBrowser.Selection latest = operator.feature(MessageBrowser.class).select(current.query());
+            MessageBrowser.Selection latest =
+                    operator.feature(MessageBrowser.class).select(current.query());
             if (!latest.equals(current)) {
                 MessagePage page =
-                        operator.feature(MessageBrowser.class).page(latest.query(), latest.cursor(), PAGE_SIZE);
+                        operator.feature(MessageBrowser.class)
+                                .page(latest.query(), latest.cursor(), PAGE_SIZE);
                 Future<?> unused =
                         ui.access(
                                 () -> {
@@ -307,7 +358,9 @@ public final class MessagesView extends ConsoleView implements AfterNavigationOb
 
     private void send() {
         new MessageForm(this, new MessageDraft(form.topic(), "", List.of(), Map.of(), ""), "")
-                .open(getTranslation("button.send-message"), operator().feature(Messages.class)::send);
+                .open(
+                        getTranslation("button.send-message"),
+                        operator().feature(Messages.class)::send);
     }
 
     private void resend(FoundMessage message) {
@@ -351,6 +404,7 @@ public final class MessagesView extends ConsoleView implements AfterNavigationOb
             showInfo(getTranslation("messages.nothingPending"));
         } else {
             confirm(
+                    "resend-message",
                     getTranslation(questionKey, total),
                     getTranslation(helpKey),
                     () -> new ResendDialog(ResendDialog.Kind.RESEND, total).run(this, resend));
@@ -360,12 +414,10 @@ public final class MessagesView extends ConsoleView implements AfterNavigationOb
     @Override
     public void afterNavigation(AfterNavigationEvent event) {
         attempt(
-                () ->
-                        form.open(
-                                operator(),
-                                event.getLocation()
-                                        .getQueryParameters()
-                                        .getSingleParameter("topic")));
+                () -> {
+                    form.restore(operator(), event.getLocation().getQueryParameters());
+                    refresh();
+                });
     }
 
     @Override

@@ -28,6 +28,9 @@ final class OffsetResetForm {
     private final Select<ResetTarget.Kind> kind = new Select<>();
     private final TimeField time = new TimeField("reset-time", "groups.time");
 
+    /** The only queue to reset, as {@code brokerGroup/queueId}; empty for all of the topic. */
+    private String queue = "";
+
     OffsetResetForm(ConsoleView view, String group) {
         this.view = view;
         this.group = group;
@@ -40,6 +43,18 @@ final class OffsetResetForm {
                 .filter(Topic::isUserTopic)
                 .findFirst()
                 .ifPresent(topic::setValue);
+        show(view.getTranslation("button.reset-offsets"));
+    }
+
+    /** Opens the form for one queue. */
+    void open(QueueProgress only) {
+        queue = only.brokerGroup() + "/" + only.queue();
+        topic.setValue(only.topic());
+        topic.setReadOnly(true);
+        show(view.getTranslation("groups.resetQueue", queue));
+    }
+
+    private void show(String title) {
         time.setValue(LocalDateTime.now(Formats.zone()).withNano(0));
         kind.setId("reset-kind");
         kind.setLabel(view.getTranslation("groups.to"));
@@ -48,7 +63,7 @@ final class OffsetResetForm {
         kind.addValueChangeListener(
                 event -> time.setVisible(event.getValue() == ResetTarget.Kind.TIME));
         kind.setValue(ResetTarget.Kind.START);
-        new Form(view, view.getTranslation("button.reset-offsets"))
+        new Form(view, title)
                 .with(topic, kind, time)
                 .require(topic)
                 .check(time, () -> !time.isVisible() || !time.isEmpty(), "field.time")
@@ -58,8 +73,18 @@ final class OffsetResetForm {
     private void preview() {
         ConsumerGroups groups = view.operator().feature(ConsumerGroups.class);
         List<OffsetMove> moves =
-                groups.previewReset(
-                        group, topic.topic(), new ResetTarget(kind.getValue(), time.epochMs()));
+                groups
+                        .previewReset(
+                                group,
+                                topic.topic(),
+                                new ResetTarget(kind.getValue(), time.epochMs()))
+                        .stream()
+                        .filter(
+                                move ->
+                                        queue.isEmpty()
+                                                || queue.equals(
+                                                        move.brokerGroup() + "/" + move.queue()))
+                        .toList();
         String target =
                 time.isVisible()
                         ? Formats.time(time.epochMs()) + " " + Formats.zone().getId()
@@ -79,6 +104,7 @@ final class OffsetResetForm {
                         summary,
                         grid(moves),
                         new Paragraph(view.getTranslation("groups.previewHelp")))
+                .destructive()
                 .open("button.reset-offsets", () -> groups.reset(group, moves));
     }
 

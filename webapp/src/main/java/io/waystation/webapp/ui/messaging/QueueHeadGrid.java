@@ -1,11 +1,11 @@
 package io.waystation.webapp.ui.messaging;
 
-import io.waystation.management.messaging.browse.MessageBrowser;
 import com.vaadin.flow.component.html.Paragraph;
 
 import io.waystation.management.messaging.Messages;
 import io.waystation.management.messaging.QueueHeads;
 import io.waystation.management.messaging.QueueHeads.QueueHead;
+import io.waystation.management.messaging.browse.MessageBrowser;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.DataGrid;
 import io.waystation.webapp.ui.Form;
@@ -102,6 +102,7 @@ final class QueueHeadGrid extends DataGrid<QueueHead> {
                         new Paragraph(getTranslation("heads.skipHelp", name)),
                         new Paragraph(getTranslation("heads.skipRepeats")),
                         message(head))
+                .destructive()
                 .open(
                         "button.skip-head",
                         () ->

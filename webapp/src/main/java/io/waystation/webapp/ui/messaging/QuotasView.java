@@ -145,10 +145,13 @@ public final class QuotasView extends LiveView<List<QuotaStatus>> {
 
     private void delete(Quota quota) {
         confirm(
+                "delete-quota",
                 getTranslation("quotas.delete", quota.name(), quota.topic()),
                 getTranslation("quotas.deleted"),
                 () -> {
-                    operator().feature(Quotas.class).delete(quota.kind(), quota.name(), quota.topic());
+                    operator()
+                            .feature(Quotas.class)
+                            .delete(quota.kind(), quota.name(), quota.topic());
                     refresh();
                 });
     }

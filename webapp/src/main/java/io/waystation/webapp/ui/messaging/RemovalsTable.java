@@ -16,11 +16,12 @@ final class RemovalsTable extends Div {
     private static final long serialVersionUID = 1;
 
     private final Span unknown = new Span();
+    private final DataGrid<Removal> grid;
     private final Rows<Removal> rows =
             new Rows<>(each -> String.join(" ", each.brokerGroup(), each.cause(), each.origin()));
 
     RemovalsTable() {
-        DataGrid<Removal> grid = new DataGrid<>(rows);
+        grid = new DataGrid<>(rows);
         grid.setId("removals");
         grid.whenEmpty("removals.empty");
         grid.text("removals.cause", each -> getTranslation("removals.cause." + each.cause()));
@@ -36,7 +37,7 @@ final class RemovalsTable extends Div {
     }
 
     void show(TopicRemovals.Report report) {
-        rows.show(report.removals());
+        grid.show(rows, report.removals());
         unknown.setVisible(!report.problems().isEmpty());
         unknown.setText(ErrorMessages.translate(Text.join(". ", report.problems())));
     }

@@ -75,6 +75,7 @@ final class ScheduledDialog {
 
     private void confirm() {
         view.confirm(
+                "discard-scheduled",
                 view.getTranslation("scheduled.discard", topic),
                 view.getTranslation("scheduled.discardEffect"),
                 () -> {

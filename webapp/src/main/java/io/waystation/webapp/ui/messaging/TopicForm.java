@@ -7,17 +7,20 @@ import com.vaadin.flow.component.textfield.TextField;
 import io.waystation.management.core.connect.Topic;
 import io.waystation.management.messaging.HiddenMessages;
 import io.waystation.management.messaging.Topics;
+import io.waystation.management.messaging.summary.Summaries;
+import io.waystation.management.messaging.undelete.DeletedObject;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.Form;
 import io.waystation.webapp.ui.Links;
+import io.waystation.webapp.ui.messaging.undelete.DeletedDialog;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * The dialogs that create and change a topic. Each instance opens one. Callers must hold the
- * session lock.
+ * The dialogs that create, change and delete a topic. Each instance opens one. Callers must hold
+ * the session lock.
  */
 final class TopicForm {
     private static final int QUEUES = 8;
@@ -87,6 +90,24 @@ final class TopicForm {
                         });
     }
 
+    /** Deletes a topic after a confirmation that counts its messages. */
+    static void delete(ConsoleView view, String topic, Runnable then) {
+        Summaries.Deletion deletion = view.operator().feature(Summaries.class).previewDelete(topic);
+        view.confirm(
+                "delete-topic",
+                view.getTranslation("topics.delete", topic),
+                DeletedDialog.withUndoNotice(
+                        view,
+                        DeletedObject.Kind.TOPIC,
+                        view.getTranslation(
+                                deletion.isComplete() ? "topics.deleted" : "topics.deletedAtLeast",
+                                deletion.messages())),
+                () -> {
+                    view.operator().feature(Topics.class).delete(topic);
+                    then.run();
+                });
+    }
+
     /** Saves a change, after a preview if it concerns stored messages. */
     private void save(Topic current, Topic desired) {
         List<String> effects = new ArrayList<>();
@@ -113,6 +134,7 @@ final class TopicForm {
             return;
         }
         view.confirm(
+                "apply-change",
                 view.getTranslation("topics.confirmChange", current.name()),
                 String.join(" ", effects),
                 () -> {

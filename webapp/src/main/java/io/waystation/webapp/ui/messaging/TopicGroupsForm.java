@@ -1,8 +1,8 @@
 package io.waystation.webapp.ui.messaging;
 
-import io.waystation.management.messaging.Topics;
 import io.waystation.management.messaging.TopicHost;
 import io.waystation.management.messaging.TopicMove;
+import io.waystation.management.messaging.Topics;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.Form;
 
@@ -17,7 +17,8 @@ import java.util.stream.Collectors;
 record TopicGroupsForm(ConsoleView view, String topic) {
     void open() {
         BrokerGroupsField groups =
-                new BrokerGroupsField(view.operator().feature(Topics.class).hosts(topic), TopicHost::hasTopic);
+                new BrokerGroupsField(
+                        view.operator().feature(Topics.class).hosts(topic), TopicHost::hasTopic);
         groups.setHelperText(view.getTranslation("topics.groupsHelp"));
         new Form(view, topic)
                 .with(groups)
@@ -29,10 +30,15 @@ record TopicGroupsForm(ConsoleView view, String topic) {
         List<TopicMove> moves = view.operator().feature(Topics.class).previewSpread(topic, groups);
         if (!moves.isEmpty()) {
             view.confirm(
+                    "apply-change",
                     view.getTranslation("topics.confirmChange", topic),
                     describe(moves),
                     () -> {
-                        view.showInfo(describe(view.operator().feature(Topics.class).spread(topic, groups)));
+                        view.showInfo(
+                                describe(
+                                        view.operator()
+                                                .feature(Topics.class)
+                                                .spread(topic, groups)));
                         view.refresh();
                     });
         }

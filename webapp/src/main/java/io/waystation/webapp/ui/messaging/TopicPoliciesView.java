@@ -1,38 +1,34 @@
 package io.waystation.webapp.ui.messaging;
 
 import com.vaadin.flow.component.button.ButtonVariant;
-import com.vaadin.flow.component.formlayout.FormLayout;
 import com.vaadin.flow.component.html.Paragraph;
 import com.vaadin.flow.component.html.Span;
-import com.vaadin.flow.component.textfield.TextField;
 import com.vaadin.flow.router.Route;
 
 import io.waystation.management.messaging.retention.PolicyStatus;
-import io.waystation.management.messaging.retention.RetentionEffect;
 import io.waystation.management.messaging.retention.TopicRetentionActions;
 import io.waystation.management.service.Operator;
-import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.DataGrid;
-import io.waystation.webapp.ui.Form;
 import io.waystation.webapp.ui.Formats;
 import io.waystation.webapp.ui.Links;
 import io.waystation.webapp.ui.LiveView;
 import io.waystation.webapp.ui.MainLayout;
+import io.waystation.webapp.ui.Panel;
 import io.waystation.webapp.ui.RowActions;
 import io.waystation.webapp.ui.Rows;
 import io.waystation.webapp.ui.Status;
+import io.waystation.webapp.ui.cluster.settings.RetentionLimitsPanel;
 
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 
-/** Manages the retention and storage quotas of topics. Every change is previewed. */
+/** Manages the limits of broker groups, and the policies of topics. Every change is previewed. */
 @Route(value = Links.TOPIC_POLICIES, layout = MainLayout.class)
-public final class TopicPoliciesView extends LiveView<List<PolicyStatus>> {
+public final class TopicPoliciesView extends LiveView<TopicPoliciesView.Data> {
     private static final long serialVersionUID = 1;
-    private static final int NAMED_MAX = 5;
+
+    record Data(List<PolicyStatus> policies, RetentionLimitsPanel.Data limits) {}
+
+    private final RetentionLimitsPanel limits = new RetentionLimitsPanel(this);
 
     private final Rows<PolicyStatus> rows = new Rows<>(PolicyStatus::pattern);
 
@@ -54,38 +50,25 @@ public final class TopicPoliciesView extends LiveView<List<PolicyStatus>> {
                                 : row.changedBy());
         grid.badge("quotas.state", this::state);
         autoSizeColumns(grid);
-        action(TopicRetentionActions.PUT_TOPIC_POLICY, "add-topic-policy", () -> edit("", Map.of()))
+        PolicyDialogs dialogs = new PolicyDialogs(this);
+        action(TopicRetentionActions.PUT_TOPIC_POLICY, "add-topic-policy", () -> dialogs.edit(""))
                 .addThemeVariants(ButtonVariant.LUMO_PRIMARY);
         new RowActions<PolicyStatus>(this)
                 .add(
                         TopicRetentionActions.PUT_TOPIC_POLICY,
                         "change-topic-policy",
-                        row -> edit(row.pattern(), row.limits()))
+                        row -> dialogs.edit(row.pattern()))
                 .add(
                         TopicRetentionActions.DELETE_TOPIC_POLICY,
                         "delete-topic-policy",
-                        row -> delete(row.pattern()))
+                        row -> dialogs.delete(row.pattern()))
                 .appendTo(grid, rows);
-        add(new Paragraph(getTranslation("retention.scope")), grid);
-    }
-
-    /** Returns the sentences that say which messages a change deletes. */
-    static String describe(ConsoleView view, RetentionEffect effect) {
-        if (effect.messages() == 0) {
-            return view.getTranslation("retention.deletesNothing");
-        }
-        String text =
-                view.getTranslation(
-                        "retention.deletes",
-                        effect.messages(),
-                        Formats.bytes(effect.bytes()),
-                        effect.unread());
-        return effect.unreadBy().isEmpty()
-                ? text
-                : text
-                        + " "
-                        + view.getTranslation(
-                                "retention.unreadBy", String.join(", ", effect.unreadBy()));
+        add(
+                new Panel(
+                        getTranslation("retention.policies"),
+                        new Paragraph(getTranslation("retention.scope")),
+                        grid),
+                new Panel(getTranslation("retention.groupLimits"), limits));
     }
 
     private Span state(PolicyStatus row) {
@@ -95,101 +78,15 @@ public final class TopicPoliciesView extends LiveView<List<PolicyStatus>> {
                         getTranslation("retention.pending", String.join(", ", row.pendingIn())));
     }
 
-    private void edit(String existing, Map<String, String> limits) {
-        TextField pattern = field("pattern", existing);
-        pattern.setReadOnly(!existing.isEmpty());
-        Map<String, TextField> fields = new LinkedHashMap<>();
-        PolicyStatus.LIMIT_NAMES.forEach(
-                name -> fields.put(name, field(name, limits.getOrDefault(name, ""))));
-        new Form(this, getTranslation("retention.policy"))
-                .wide()
-                .with(pattern, new FormLayout(fields.values().toArray(TextField[]::new)))
-                .require(pattern)
-                .check(
-                        pattern,
-                        () ->
-                                pattern.isReadOnly()
-                                        || rows.find(pattern.getValue().strip()).isEmpty(),
-                        "field.exists")
-                .open("retention.preview", () -> save(pattern.getValue().strip(), fields));
-    }
-
-    private TextField field(String name, String value) {
-        TextField field = new TextField(getTranslation("retention." + name));
-        field.setId("retention-" + name);
-        field.setHelperText(getTranslation("retention.help." + name));
-        field.setValue(value);
-        return field;
-    }
-
-    private void save(String pattern, Map<String, TextField> fields) {
-        Map<String, String> limits = new TreeMap<>();
-        Map<String, String> stored = rows.find(pattern).map(PolicyStatus::limits).orElse(Map.of());
-        fields.forEach(
-                (name, field) -> {
-                    // A limit that is left alone stays in force, also if it comes from a wider
-                    // policy.
-                    if (!field.getValue().equals(stored.getOrDefault(name, ""))) {
-                        limits.put(name, field.getValue());
-                    }
-                });
-        RetentionEffect effect = operator().feature(TopicRetentionActions.class).put(pattern, limits, true, false);
-        confirm(
-                getTranslation("retention.save", pattern),
-                consequence(effect),
-                () -> {
-                    operator().feature(TopicRetentionActions.class).put(pattern, limits, false, effect.needsConsent());
-                    refresh();
-                });
-    }
-
-    private void delete(String pattern) {
-        RetentionEffect effect = operator().feature(TopicRetentionActions.class).delete(pattern, true, false);
-        confirm(
-                getTranslation("retention.delete", pattern),
-                consequence(effect),
-                () -> {
-                    operator().feature(TopicRetentionActions.class).delete(pattern, false, effect.needsConsent());
-                    refresh();
-                });
-    }
-
-    private String consequence(RetentionEffect effect) {
-        List<String> sentences = new ArrayList<>();
-        sentences.add(getTranslation("retention.matches", effect.topics()));
-        for (RetentionEffect.LimitChange change : effect.limits()) {
-            sentences.add(
-                    getTranslation(
-                            "retention.limits",
-                            names(change.topics()),
-                            change.before(),
-                            change.after()));
-        }
-        sentences.add(describe(this, effect));
-        if (!effect.refused().isEmpty()) {
-            sentences.add(getTranslation("retention.refused", names(effect.refused())));
-        }
-        if (!effect.unseenReaders().isEmpty()) {
-            sentences.add(
-                    getTranslation("retention.unseen", String.join(", ", effect.unseenReaders())));
-        }
-        return String.join(" ", sentences);
-    }
-
-    private String names(List<String> topics) {
-        String first = String.join(", ", topics.subList(0, Math.min(topics.size(), NAMED_MAX)));
-        return topics.size() > NAMED_MAX
-                ? getTranslation("retention.andMore", first, topics.size() - NAMED_MAX)
-                : first;
+    @Override
+    public Data fetch(Operator operator) {
+        return new Data(
+                operator.feature(TopicRetentionActions.class).policies(), limits.fetch(operator));
     }
 
     @Override
-    public List<PolicyStatus> fetch(Operator operator) {
-        return operator.feature(TopicRetentionActions.class).policies();
-    }
-
-    @Override
-    public void show(List<PolicyStatus> policies) {
-        rows.show(policies);
+    public void show(Data data) {
+        rows.show(data.policies);
+        limits.show(data.limits);
     }
 }

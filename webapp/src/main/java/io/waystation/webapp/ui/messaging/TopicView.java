@@ -5,60 +5,79 @@ import com.vaadin.flow.component.button.Button;
 import com.vaadin.flow.component.html.Span;
 import com.vaadin.flow.router.Route;
 
+import io.waystation.management.Action;
+import io.waystation.management.Resource;
 import io.waystation.management.core.connect.Load;
 import io.waystation.management.core.connect.Topic;
-import io.waystation.management.messaging.ConsumerGroups;
 import io.waystation.management.messaging.HiddenMessages;
 import io.waystation.management.messaging.Topics;
 import io.waystation.management.messaging.browse.MessageBrowser;
 import io.waystation.management.messaging.retention.RetentionEffect;
 import io.waystation.management.messaging.retention.TopicRemovals;
 import io.waystation.management.messaging.retention.TopicRetentionActions;
+import io.waystation.management.messaging.summary.Summaries;
+import io.waystation.management.messaging.summary.TopicSummary;
+import io.waystation.management.monitoring.alert.Alarms;
+import io.waystation.management.monitoring.alert.ClusterAlarm;
 import io.waystation.management.monitoring.metrics.Measure;
+import io.waystation.management.security.quota.QuotaStatus;
+import io.waystation.management.security.quota.Quotas;
 import io.waystation.management.service.Operator;
 import io.waystation.webapp.ui.DataGrid;
 import io.waystation.webapp.ui.DetailView;
-import io.waystation.webapp.ui.Figures;
 import io.waystation.webapp.ui.Formats;
 import io.waystation.webapp.ui.Links;
 import io.waystation.webapp.ui.MainLayout;
 import io.waystation.webapp.ui.Panel;
 import io.waystation.webapp.ui.Rows;
 import io.waystation.webapp.ui.chart.Charts;
+import io.waystation.webapp.ui.monitoring.AlarmList;
 
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** One topic: its traffic, queues and consumer groups. */
+/**
+ * One topic: whether it flows, who sends and reads, what waits, its limits and what was removed.
+ */
 @Route(value = Links.TOPIC, layout = MainLayout.class)
 public final class TopicView extends DetailView<TopicView.Data> {
     private static final long serialVersionUID = 1;
 
     record Data(
             Topic settings,
+            TopicSummary summary,
+            List<ClusterAlarm> alarms,
+            List<QuotaStatus> rates,
             HiddenMessages hidden,
             long unreadInDraining,
             Load load,
             List<MessageBrowser.QueueState> queues,
-            List<ConsumerGroups.Subscriber> groups,
+            List<TopicClients.Reader> readers,
             TopicRemovals.Report removals,
+            boolean hasOtherGroups,
             Charts.Data charts) {}
 
     private final Span drained = new Span(getTranslation("topics.drainedNote"));
     private final Span draining = new Span();
     private final Span hidden = new Span();
-    private final Button removeQueues;
-    private final Button restoreReads;
-    private final Figures figures = new Figures();
-    private final Span messages = figures.figure("message-count", "topics.messages");
-    private final Span rate = figures.figure("rate", "overview.in");
-    private final Span queueCount = figures.figure("queue-count", "topics.queueList");
-    private final Span newest = figures.figure("newest", "topics.lastMessage");
+    private final AlarmList alarms = new AlarmList(this);
+    private final TopicFigures figures = new TopicFigures();
+    private final LimitsTable limits = new LimitsTable();
+    private final transient TopicClients clients = new TopicClients();
+    private final Panel queuePanel;
+
+    /** The buttons that the user may use, each with the states of the topic to which it applies. */
+    private final transient Map<Button, Predicate<Data>> buttons = new HashMap<>();
+
     private final Charts charts = new Charts(Measure.TOPIC_IN, Measure.TOPIC_MESSAGES);
     private final Rows<MessageBrowser.QueueState> queues =
             new Rows<>(MessageBrowser.QueueState::name);
-    private final Rows<ConsumerGroups.Subscriber> groups =
-            new Rows<>(ConsumerGroups.Subscriber::group);
+
+    private final DataGrid<MessageBrowser.QueueState> grid = new DataGrid<>(queues);
     private final RemovalsTable removals = new RemovalsTable();
 
     public TopicView() {
@@ -66,39 +85,86 @@ public final class TopicView extends DetailView<TopicView.Data> {
         addToBar(
                 charts.periodSelector(this),
                 button("browse", () -> Links.open(Links.messages(name()))));
-        action(
-                Topics.CHANGE_TOPIC,
-                "choose-groups",
-                () -> new TopicGroupsForm(this, name()).open());
-        action(TopicRetentionActions.PURGE_TOPIC, "purge-topic", this::purge);
-        action(
-                TopicRetentionActions.PURGE_TOPIC,
-                "scheduled-messages",
-                () -> ScheduledDialog.open(this, name()));
-        removeQueues =
-                action(Topics.CHANGE_TOPIC, "remove-drained-queues", this::removeDrainedQueues);
-        restoreReads = action(Topics.CHANGE_TOPIC, "restore-reads", this::restoreReads);
+        offerActions();
         draining.setId("draining");
         hidden.setId("hidden-messages");
         hidden.addClassName("problem");
         drained.setId("drained");
-        Stream.of(drained, draining, hidden, removeQueues, restoreReads)
-                .forEach(each -> each.setVisible(false));
+        Stream.of(drained, draining, hidden).forEach(each -> each.setVisible(false));
+        queuePanel = new Panel(getTranslation("topics.queueList"), queueGrid());
+        queuePanel.setId("queue-panel");
         add(
                 new PartialFiguresNotice(),
+                alarms,
                 drained,
                 draining,
                 hidden,
                 figures,
-                charts,
                 Panel.row(
-                        new Panel(getTranslation("topics.queueList"), queueGrid()),
-                        new Panel(getTranslation("groups.title"), groupGrid())),
+                        new Panel(getTranslation("topics.senders"), clients.senders),
+                        new Panel(getTranslation("groups.title"), clients.readers)),
+                Panel.row(new Panel(getTranslation("limits.title"), limits), queuePanel),
+                charts,
                 new Panel(getTranslation("removals.title"), removals));
     }
 
+    private void offerActions() {
+        Predicate<Data> isUserTopic = data -> Topic.isUserTopic(data.settings.name());
+        offer(
+                Topics.CHANGE_TOPIC,
+                "change-topic",
+                isUserTopic,
+                () -> new TopicForm(this).edit(current()));
+        offer(
+                TopicRetentionActions.PUT_TOPIC_POLICY,
+                "topic-retention",
+                _ -> true,
+                () -> new PolicyDialogs(this).edit(name()));
+        offer(
+                Topics.CHANGE_TOPIC,
+                "choose-groups",
+                isUserTopic.and(Data::hasOtherGroups),
+                () -> new TopicGroupsForm(this, name()).open());
+        offer(
+                TopicRetentionActions.PURGE_TOPIC,
+                "scheduled-messages",
+                data -> data.summary.scheduled() > 0 || !data.summary.isComplete(),
+                () -> ScheduledDialog.open(this, name()));
+        offer(
+                Topics.CHANGE_TOPIC,
+                "remove-drained-queues",
+                data -> data.settings.hasDrainingQueues() && data.unreadInDraining == 0,
+                this::removeDrainedQueues);
+        offer(
+                Topics.CHANGE_TOPIC,
+                "restore-reads",
+                data -> data.hidden.unread() > 0 && data.settings.readable(),
+                this::restoreReads);
+        offer(
+                TopicRetentionActions.PURGE_TOPIC,
+                "purge-topic",
+                data -> data.load.messages() != 0,
+                this::purge);
+        offer(
+                Topics.DELETE_TOPIC,
+                "delete-topic",
+                isUserTopic,
+                () -> TopicForm.delete(this, name(), () -> Links.open("topics")));
+    }
+
+    private void offer(Action action, String id, Predicate<Data> applies, Runnable onClick) {
+        Button button = action(action, id, onClick);
+        if (button.isVisible()) {
+            button.setVisible(false);
+            buttons.put(button, applies);
+        }
+    }
+
+    private Topic current() {
+        return operator().feature(Topics.class).find(name()).orElseThrow(this::notFound);
+    }
+
     private Component queueGrid() {
-        DataGrid<MessageBrowser.QueueState> grid = new DataGrid<>(queues);
         grid.setId("queues");
         grid.link("overview.group", MessageBrowser.QueueState::brokerGroup, Links::brokerGroup);
         grid.number("groups.queue", queue -> (long) queue.queue());
@@ -108,17 +174,9 @@ public final class TopicView extends DetailView<TopicView.Data> {
         return grid;
     }
 
-    private Component groupGrid() {
-        DataGrid<ConsumerGroups.Subscriber> grid = new DataGrid<>(groups);
-        grid.setId("subscribers");
-        grid.whenEmpty("trace.none");
-        grid.link("groups.name", ConsumerGroups.Subscriber::group, Links::consumerGroup);
-        grid.number("groups.lag", ConsumerGroups.Subscriber::lag);
-        return grid;
-    }
-
     private void removeDrainedQueues() {
         confirm(
+                "apply-change",
                 getTranslation("topics.confirmChange", name()),
                 getTranslation("topics.removesQueues"),
                 () -> {
@@ -128,48 +186,59 @@ public final class TopicView extends DetailView<TopicView.Data> {
     }
 
     private void purge() {
-        RetentionEffect effect = operator().feature(TopicRetentionActions.class).previewPurge(name());
+        RetentionEffect effect =
+                operator().feature(TopicRetentionActions.class).previewPurge(name());
         confirm(
+                "purge-topic",
                 getTranslation("retention.purge", name()),
-                TopicPoliciesView.describe(this, effect)
+                new PolicyDialogs(this).describe(effect)
                         + " "
                         + getTranslation("retention.purgeKeeps"),
                 () -> {
-                    operator().feature(TopicRetentionActions.class).purge(name(), effect.positions());
+                    operator()
+                            .feature(TopicRetentionActions.class)
+                            .purge(name(), effect.positions());
                     refresh();
                 });
     }
 
     private void restoreReads() {
-        Topic now = operator().feature(Topics.class).find(name()).orElseThrow(this::notFound);
+        Topic now = current();
         int needed =
-                operator().feature(Topics.class).previewChange(name(), now.readQueues(), true).queuesNeeded();
-        operator().feature(Topics.class).change(now, now.withReadQueues(Math.max(needed, now.readQueues())));
+                operator()
+                        .feature(Topics.class)
+                        .previewChange(name(), now.readQueues(), true)
+                        .queuesNeeded();
+        operator()
+                .feature(Topics.class)
+                .change(now, now.withReadQueues(Math.max(needed, now.readQueues())));
         refresh();
     }
 
     @Override
     public Data fetch(Operator operator) {
-        Topic settings = operator.feature(Topics.class).find(name()).orElseThrow(this::notFound);
+        Topics topics = operator.feature(Topics.class);
+        Topic settings = topics.find(name()).orElseThrow(this::notFound);
         String topic = settings.name();
         return new Data(
                 settings,
-                operator.feature(Topics.class).previewChange(topic, settings.readQueues(), settings.readable()),
+                operator.feature(Summaries.class).ofTopic(topic),
+                operator.feature(Alarms.class).summaryOf(Resource.topic(topic)),
+                operator.feature(Quotas.class).of(Resource.topic(topic)),
+                topics.previewChange(topic, settings.readQueues(), settings.readable()),
                 settings.hasDrainingQueues()
-                        ? operator.feature(Topics.class)
-                                .previewChange(topic, settings.writeQueues(), true)
-                                .unread()
+                        ? topics.previewChange(topic, settings.writeQueues(), true).unread()
                         : 0,
-                operator.feature(Topics.class).loads(List.of(topic)).getOrDefault(topic, Load.UNKNOWN),
+                topics.loads(List.of(topic)).getOrDefault(topic, Load.UNKNOWN),
                 operator.feature(MessageBrowser.class).queues(topic),
-                operator.feature(ConsumerGroups.class).subscribers(topic),
+                TopicClients.load(operator, topic),
                 operator.feature(TopicRemovals.class).of(topic),
+                operator.feature(Summaries.class).hasSeveralBrokerGroups(),
                 charts.load(operator));
     }
 
     private void showNotices(Data data) {
         Topic topic = data.settings;
-        boolean mayChange = operator().may(Topics.CHANGE_TOPIC);
         drained.setVisible(topic.writeQueues() == 0);
         draining.setVisible(topic.hasDrainingQueues());
         draining.setText(
@@ -178,35 +247,46 @@ public final class TopicView extends DetailView<TopicView.Data> {
                         topic.writeQueues(),
                         topic.readQueues(),
                         data.unreadInDraining));
-        removeQueues.setVisible(mayChange && topic.hasDrainingQueues());
-        removeQueues.setEnabled(data.unreadInDraining == 0);
         hidden.setVisible(data.hidden.unread() > 0);
         hidden.setText(
                 getTranslation(
                         topic.readable() ? "topics.hidden" : "topics.unreadable",
                         data.hidden.unread()));
-        restoreReads.setVisible(mayChange && hidden.isVisible() && topic.readable());
+    }
+
+    private void showLimits(Data data) {
+        List<LimitsTable.Row> rows =
+                new ArrayList<>(data.summary.limits().stream().map(limits::of).toList());
+        int windowSeconds = data.settings.duplicateWindowSeconds();
+        if (windowSeconds > 0) {
+            rows.add(limits.own("topics.duplicateWindow", Formats.number(windowSeconds)));
+        }
+        limits.show(rows, data.rates);
     }
 
     @Override
     public void show(Data data) {
+        buttons.forEach((button, applies) -> button.setVisible(applies.test(data)));
+        alarms.show(data.alarms);
         showNotices(data);
-        messages.setText(Formats.number(data.load.messages()));
-        rate.setText(Formats.rate(data.load.perSecond()));
+        figures.show(
+                data.settings,
+                data.summary,
+                data.load,
+                data.queues.stream()
+                        .mapToLong(MessageBrowser.QueueState::lastStoredAtMs)
+                        .max()
+                        .orElse(0));
+        clients.show(data.summary.senders(), data.readers);
+        showLimits(data);
         // The list also has the removed queues that still hold messages.
         int current = Math.max(data.settings.readQueues(), data.settings.writeQueues());
-        queueCount.setText(
-                Formats.number(
+        queuePanel.setHeading(
+                getTranslation(
+                        "topics.queueCount",
                         data.queues.stream().filter(queue -> queue.queue() < current).count()));
-        newest.setText(
-                Formats.time(
-                        data.queues.stream()
-                                .mapToLong(MessageBrowser.QueueState::lastStoredAtMs)
-                                .max()
-                                .orElse(0)));
+        grid.show(queues, data.queues);
         charts.show(data.charts, name());
-        queues.show(data.queues);
-        groups.show(data.groups);
         removals.show(data.removals);
     }
 }

@@ -1,20 +1,24 @@
 package io.waystation.webapp.ui.messaging;
 
-import io.waystation.management.monitoring.metrics.History;
 import com.vaadin.flow.component.button.ButtonVariant;
 import com.vaadin.flow.component.checkbox.Checkbox;
 import com.vaadin.flow.router.Route;
 
+import io.waystation.management.core.connect.Load;
 import io.waystation.management.core.connect.Topic;
 import io.waystation.management.messaging.Topics;
 import io.waystation.management.messaging.undelete.DeletedObject;
+import io.waystation.management.monitoring.metrics.History;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.DataGrid;
+import io.waystation.webapp.ui.Formats;
 import io.waystation.webapp.ui.Links;
 import io.waystation.webapp.ui.MainLayout;
 import io.waystation.webapp.ui.RowActions;
 import io.waystation.webapp.ui.Rows;
 import io.waystation.webapp.ui.messaging.undelete.DeletedDialog;
+
+import java.util.function.Predicate;
 
 /** Lists, creates, changes and deletes topics. */
 @Route(value = "topics", layout = MainLayout.class)
@@ -24,9 +28,12 @@ public final class TopicsView extends ConsoleView {
 
     private final Rows<Topic> rows = new Rows<>(Topic::name);
     private final DataGrid<Topic> grid = new DataGrid<>(rows);
-    private final TrafficColumns<Topic> traffic =
-            new TrafficColumns<>(
-                    grid, Topic::name, (operator, names) -> operator.feature(Topics.class).loads(names));
+    private final VisibleFigures<Topic, Load> traffic =
+            new VisibleFigures<>(
+                    grid,
+                    Topic::name,
+                    Load.UNKNOWN,
+                    (operator, names) -> operator.feature(Topics.class).loads(names));
     private final Checkbox all = new Checkbox(getTranslation("topics.all"));
 
     public TopicsView() {
@@ -34,7 +41,8 @@ public final class TopicsView extends ConsoleView {
         grid.setId("topics");
         grid.whenEmpty("topics.empty");
         grid.link("topics.name", Topic::name, Links::topic).setFlexGrow(3);
-        traffic.addColumns("topics.messages", "topics.perSecond");
+        grid.number("topics.messages", topic -> traffic.of(topic).messages());
+        grid.quantity("topics.perSecond", topic -> traffic.of(topic).perSecond(), Formats::decimal);
         grid.number("topics.readQueues", topic -> (long) topic.readQueues());
         grid.number("topics.writeQueues", topic -> (long) topic.writeQueues());
         grid.text("topics.readable", topic -> yesOrNo(topic.readable()));
@@ -52,29 +60,24 @@ public final class TopicsView extends ConsoleView {
                         "create-topic",
                         () -> new TopicForm(this).create(name -> rows.find(name).isPresent()))
                 .addThemeVariants(ButtonVariant.LUMO_PRIMARY);
+        Predicate<Topic> isUserTopic = topic -> Topic.isUserTopic(topic.name());
         new RowActions<Topic>(this)
-                .add(Topics.CHANGE_TOPIC, "change-topic", topic -> new TopicForm(this).edit(topic))
-                .add(Topics.DELETE_TOPIC, "delete-topic", this::delete)
+                .add(
+                        Topics.CHANGE_TOPIC,
+                        "change-topic",
+                        isUserTopic,
+                        topic -> new TopicForm(this).edit(topic))
+                .add(
+                        Topics.DELETE_TOPIC,
+                        "delete-topic",
+                        isUserTopic,
+                        topic -> TopicForm.delete(this, topic.name(), this::refresh))
                 .appendTo(grid, rows);
         add(new PartialFiguresNotice(), grid);
     }
 
     private String yesOrNo(boolean value) {
         return getTranslation(value ? "yes" : "no");
-    }
-
-    private void delete(Topic topic) {
-        confirm(
-                getTranslation("topics.delete", topic.name()),
-                DeletedDialog.withUndoNotice(
-                        this,
-                        DeletedObject.Kind.TOPIC,
-                        getTranslation(
-                                "topics.deleted", operator().feature(Topics.class).previewDelete(topic.name()))),
-                () -> {
-                    operator().feature(Topics.class).delete(topic.name());
-                    refresh();
-                });
     }
 
     @Override

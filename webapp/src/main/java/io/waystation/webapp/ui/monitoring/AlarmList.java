@@ -22,7 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Lists each active alarm once, with its occurrences and remedy. Hidden while there are none. */
-final class AlarmList extends Div {
+public final class AlarmList extends Div {
     private static final long serialVersionUID = 1;
 
     /** The number of occurrences that are shown until the details are opened. */
@@ -33,7 +33,7 @@ final class AlarmList extends Div {
     private final transient Set<String> expanded = new HashSet<>();
     private transient List<ClusterAlarm> shown = List.of();
 
-    AlarmList(ConsoleView view) {
+    public AlarmList(ConsoleView view) {
         this.view = view;
         remedies = new AlarmRemedies(view);
         setId("alarms");
@@ -42,11 +42,16 @@ final class AlarmList extends Div {
         setVisible(false);
     }
 
-    void showUnsilenced(List<ClusterAlarm> alarms) {
-        show(alarms.stream().filter(alarm -> alarm.state() != State.SILENCED).toList());
+    /** Shows only the cluster's own alarms that are not silenced. */
+    void showOfCluster(List<ClusterAlarm> alarms) {
+        show(
+                alarms.stream()
+                        .filter(alarm -> alarm.state() != State.SILENCED)
+                        .filter(alarm -> !AlarmCatalog.named(alarm.name()).concernsApplications())
+                        .toList());
     }
 
-    void show(List<ClusterAlarm> alarms) {
+    public void show(List<ClusterAlarm> alarms) {
         // A click on a button that has just been replaced would be lost.
         if (!alarms.equals(shown)) {
             shown = alarms;

@@ -9,6 +9,7 @@ import io.waystation.management.messaging.retention.RetentionActions;
 import io.waystation.management.messaging.retention.RetentionReport;
 import io.waystation.management.monitoring.alert.Alarm;
 import io.waystation.webapp.ui.ConsoleView;
+import io.waystation.webapp.ui.DetailView;
 import io.waystation.webapp.ui.Links;
 
 import java.net.URLEncoder;
@@ -32,8 +33,14 @@ record AlarmRemedies(ConsoleView view) {
         String id = alarm.type().button();
         String target = target(alarm);
         return switch (id) {
-            case "" -> target.isEmpty() ? Optional.empty() : Optional.of(link(target));
-            case "jms-open" -> Optional.of(view.button(id, () -> openJms(alarm.of())));
+            case "" ->
+                    Optional.of(target)
+                            .filter(url -> !url.isEmpty() && isElsewhere(url))
+                            .map(this::link);
+            case "jms-open" ->
+                    Optional.of(jmsPage(alarm.of()))
+                            .filter(this::isElsewhere)
+                            .map(url -> view.button(id, () -> Links.open(url)));
             case "release-space" ->
                     offer(RetentionActions.RELEASE_SPACE, id, () -> releaseSpace(target));
             case "resume-retention" ->
@@ -42,6 +49,10 @@ record AlarmRemedies(ConsoleView view) {
                     offer(RetentionActions.CONFIRM_RETENTION, id, () -> confirmRetention(target));
             default -> throw new IllegalStateException("There is no button " + id);
         };
+    }
+
+    private boolean isElsewhere(String url) {
+        return !(view instanceof DetailView<?> page && page.isAt(url));
     }
 
     private Anchor link(String url) {
@@ -57,18 +68,18 @@ record AlarmRemedies(ConsoleView view) {
                 : Optional.empty();
     }
 
-    /** Opens the page of a destination, which an alarm names as in {@code queue ORDERS}. */
-    private static void openJms(String subject) {
+    /** Returns the page of a destination, which an alarm names as in {@code queue ORDERS}. */
+    private static String jmsPage(String subject) {
         String[] parts = subject.split(" ", 2);
-        Links.open(
-                Links.jmsDestination(
-                        DestinationKind.valueOf(parts[0].toUpperCase(Locale.ROOT)), parts[1]));
+        return Links.jmsDestination(
+                DestinationKind.valueOf(parts[0].toUpperCase(Locale.ROOT)), parts[1]);
     }
 
     private void releaseSpace(String group) {
         RetentionActions retention = view.operator().feature(RetentionActions.class);
         RetentionReport preview = retention.status(group);
         view.confirm(
+                "release-space",
                 view.getTranslation("retention.release", group),
                 view.getTranslation(
                         "retention.release.effect",
@@ -85,6 +96,7 @@ record AlarmRemedies(ConsoleView view) {
         RetentionActions retention = view.operator().feature(RetentionActions.class);
         RetentionReport preview = retention.status(group);
         view.confirm(
+                "confirm-retention",
                 view.getTranslation("retention.confirm", group),
                 view.getTranslation(
                         "retention.confirm.effect",
@@ -100,6 +112,7 @@ record AlarmRemedies(ConsoleView view) {
         RetentionActions retention = view.operator().feature(RetentionActions.class);
         RetentionReport preview = retention.status(group);
         view.confirm(
+                "resume-retention",
                 view.getTranslation("retention.resume", group),
                 view.getTranslation(
                         "retention.resume.effect",

@@ -3,11 +3,13 @@ package io.waystation.webapp.ui.monitoring;
 import com.vaadin.flow.component.grid.GridVariant;
 
 import io.waystation.management.cluster.event.Event;
+import io.waystation.management.monitoring.alert.AlarmCatalog;
 import io.waystation.webapp.ui.DataGrid;
 import io.waystation.webapp.ui.Formats;
 import io.waystation.webapp.ui.Links;
 import io.waystation.webapp.ui.Rows;
 
+import java.time.Instant;
 import java.util.List;
 
 /** A list of the cluster's events. */
@@ -23,7 +25,7 @@ final class EventGrid extends DataGrid<Event> {
         addThemeVariants(GridVariant.LUMO_WRAP_CELL_CONTENT);
         whenEmpty("events.empty");
         time("audit.at", Event::atMs).setAutoWidth(false).setWidth("9.75rem").setFlexGrow(0);
-        rowLink("events.subject", event -> Formats.orNone(event.subject()), EventGrid::url)
+        rowLink("events.subject", this::subject, EventGrid::url)
                 .setAutoWidth(false)
                 .setWidth("5rem");
         text("overview.event", this::describe).setAutoWidth(false).setFlexGrow(4);
@@ -37,7 +39,18 @@ final class EventGrid extends DataGrid<Event> {
         };
     }
 
+    private String subject(Event event) {
+        return Formats.orNone(
+                event.kind() == Event.Kind.ALARM_ENDED ? event.after() : event.subject());
+    }
+
     private String describe(Event event) {
+        if (event.kind() == Event.Kind.ALARM_ENDED) {
+            return getTranslation(
+                    "events.ALARM_ENDED",
+                    AlarmCatalog.named(event.subject()).in(getLocale()).title(),
+                    Formats.time(Instant.parse(event.before()).toEpochMilli()));
+        }
         String change =
                 (event.before().isEmpty() ? "" : event.before() + " → ")
                         + Formats.orNone(event.after());

@@ -1,21 +1,22 @@
 package io.waystation.webapp.ui.monitoring;
 
-import io.waystation.management.recovery.site.SiteChanges;
-import io.waystation.management.cluster.BrokerGroups;
-import io.waystation.management.monitoring.alert.Alarms;
-import io.waystation.management.cluster.Nodes;
-import io.waystation.management.monitoring.metrics.History;
 import com.vaadin.flow.router.Route;
 
 import io.waystation.management.ManagementException;
+import io.waystation.management.cluster.BrokerGroups;
 import io.waystation.management.cluster.Node;
+import io.waystation.management.cluster.Nodes;
 import io.waystation.management.cluster.event.Event;
 import io.waystation.management.cluster.event.Events;
 import io.waystation.management.core.connect.BrokerGroup;
 import io.waystation.management.lifecycle.resilience.ClusterHealth;
 import io.waystation.management.monitoring.alert.Alarm;
+import io.waystation.management.monitoring.alert.Alarms;
+import io.waystation.management.monitoring.alert.ClusterAlarm;
+import io.waystation.management.monitoring.metrics.History;
 import io.waystation.management.monitoring.metrics.Measure;
 import io.waystation.management.recovery.site.LinkObservation;
+import io.waystation.management.recovery.site.SiteChanges;
 import io.waystation.management.recovery.site.Sites;
 import io.waystation.management.service.Operator;
 import io.waystation.webapp.ui.LiveView;
@@ -41,6 +42,7 @@ public final class OverviewView extends LiveView<List<Runnable>> {
 
     private final transient ClusterFigures figures = new ClusterFigures();
     private final AlarmList alarms = new AlarmList(this);
+    private final ApplicationWarnings warnings = new ApplicationWarnings();
     private final ReplicationPicture picture = new ReplicationPicture("cluster");
     private final Charts charts =
             new Charts(Measure.MESSAGES_IN, Measure.MESSAGES_OUT, Measure.LATENCY);
@@ -58,6 +60,7 @@ public final class OverviewView extends LiveView<List<Runnable>> {
         add(
                 alarms,
                 figures.cluster,
+                warnings,
                 figures.jms,
                 resilience,
                 new Panel(getTranslation("overview.topology"), picture),
@@ -77,12 +80,14 @@ public final class OverviewView extends LiveView<List<Runnable>> {
     public List<Runnable> fetch(Operator operator) {
         List<Runnable> updates = new ArrayList<>();
         List<Alarm> active = operator.feature(Alarms.class).list();
-        updates.add(update(operator.feature(Alarms.class).summary(), alarms::showUnsilenced));
+        List<ClusterAlarm> summary = operator.feature(Alarms.class).summary();
+        updates.add(update(summary, alarms::showOfCluster));
+        updates.add(update(summary, warnings::show));
         updates.add(update(charts.load(operator), charts::show));
         updates.add(update(operator.feature(History.class).jms(), figures::showJms));
         updates.add(update(AvailabilityPanel.load(operator), availability::show));
         updates.add(figures::clear);
-        boolean areAlarmsClear = operator.feature(Alarms.class).isClear();
+        boolean areAlarmsClear = operator.feature(Alarms.class).isClusterClear();
         try {
             List<Node> nodes = operator.feature(Nodes.class).list();
             List<BrokerGroup> groups = operator.feature(BrokerGroups.class).list();

@@ -75,6 +75,7 @@ public final class ApiTokensView extends ConsoleView {
 
     private void revoke(ApiToken token) {
         confirm(
+                "revoke-token",
                 getTranslation("tokens.revoke", token.name()),
                 getTranslation("tokens.revokeHelp"),
                 () -> {

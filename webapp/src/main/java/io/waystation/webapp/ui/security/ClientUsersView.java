@@ -155,7 +155,9 @@ public final class ClientUsersView extends ConsoleView {
                         "button.save",
                         () -> {
                             ClientUser user = fields.user();
-                            show(user.accessKey(), operator().feature(ClientUsers.class).add(user, ""));
+                            show(
+                                    user.accessKey(),
+                                    operator().feature(ClientUsers.class).add(user, ""));
                         });
     }
 
@@ -219,12 +221,16 @@ public final class ClientUsersView extends ConsoleView {
     private void changeUser(ClientUser user) {
         Fields fields = new Fields(user);
         fields.form(user.accessKey())
-                .open("button.save", () -> operator().feature(ClientUsers.class).change(user, fields.user()));
+                .open(
+                        "button.save",
+                        () -> operator().feature(ClientUsers.class).change(user, fields.user()));
     }
 
     private void remove(ClientUser user) {
-        List<SeenClient> using = operator().feature(ClientUsers.class).accessControl().of(user.accessKey());
+        List<SeenClient> using =
+                operator().feature(ClientUsers.class).accessControl().of(user.accessKey());
         confirm(
+                "remove-client-user",
                 getTranslation("clientUsers.remove", user.accessKey()),
                 using.isEmpty()
                         ? getTranslation("clientUsers.unused")

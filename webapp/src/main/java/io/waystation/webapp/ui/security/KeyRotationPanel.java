@@ -147,6 +147,7 @@ final class KeyRotationPanel extends Div {
         }
         new Form(view, getTranslation("rotation.retire", accessKey))
                 .with(preview)
+                .destructive()
                 .open(
                         "button.retire-client-key",
                         () -> view.operator().feature(ClientUsers.class).retire(accessKey));

@@ -83,6 +83,7 @@ final class LdapSection extends Div implements SignInView.Section {
 
     private void remove() {
         view.confirm(
+                "remove",
                 getTranslation("ldap.remove"),
                 getTranslation("ldap.removeHelp"),
                 () -> {

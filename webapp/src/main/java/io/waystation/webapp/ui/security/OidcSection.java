@@ -60,6 +60,7 @@ final class OidcSection extends Div implements SignInView.Section {
 
     private void confirmRemoval() {
         view.confirm(
+                "remove",
                 getTranslation("oidc.remove"),
                 getTranslation("oidc.removeHelp"),
                 () -> {

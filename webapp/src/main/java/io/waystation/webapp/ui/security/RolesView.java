@@ -37,6 +37,10 @@ public final class RolesView extends ConsoleView {
                 .addThemeVariants(ButtonVariant.LUMO_PRIMARY);
         new RowActions<LimitedRole>(this)
                 .add(LimitedRoles.PUT_ROLE, "edit-role", role -> new RoleForm(this).edit(role))
+                .add(
+                        LimitedRoles.PUT_ROLE,
+                        "role-webhook",
+                        role -> new RoleWebHookForm(this, role.name()).open())
                 .add(LimitedRoles.DELETE_ROLE, "delete-role", this::delete)
                 .appendTo(grid, rows);
         add(grid);
@@ -58,6 +62,7 @@ public final class RolesView extends ConsoleView {
 
     private void delete(LimitedRole role) {
         confirm(
+                "delete-role",
                 getTranslation("roles.delete", role.name()),
                 getTranslation("roles.deleteHelp"),
                 () -> {

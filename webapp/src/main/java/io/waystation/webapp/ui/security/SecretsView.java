@@ -79,7 +79,9 @@ public final class SecretsView extends LiveView<SecretsView.Data> {
 
     @Override
     public Data fetch(Operator operator) {
-        return new Data(operator.feature(Secrets.class).status(), operator.feature(Rotations.class).latest());
+        return new Data(
+                operator.feature(Secrets.class).status(),
+                operator.feature(Rotations.class).latest());
     }
 
     @Override
@@ -123,7 +125,9 @@ public final class SecretsView extends LiveView<SecretsView.Data> {
     private void dismiss() {
         new Form(this, getTranslation("button.dismiss-discarded"))
                 .with(new Paragraph(getTranslation("secrets.dismissHelp")))
-                .open("button.dismiss-discarded", () -> show(operator().feature(Secrets.class).dismiss()));
+                .open(
+                        "button.dismiss-discarded",
+                        () -> show(operator().feature(Secrets.class).dismiss()));
     }
 
     private String summary(SecretsStatus status, List<String> locked) {
@@ -159,7 +163,11 @@ public final class SecretsView extends LiveView<SecretsView.Data> {
                         "secrets.mismatch")
                 .open(
                         "button.save",
-                        () -> show(operator().feature(Secrets.class).setPassphrase(passphrase.getValue())));
+                        () ->
+                                show(
+                                        operator()
+                                                .feature(Secrets.class)
+                                                .setPassphrase(passphrase.getValue())));
     }
 
     private void unlock() {
@@ -185,6 +193,7 @@ public final class SecretsView extends LiveView<SecretsView.Data> {
         ignore.setVisible(!plan.silentNodes().isEmpty());
         new Form(this, getTranslation("button.discard-secrets"))
                 .with(new Paragraph(getTranslation("secrets.discardHelp", plan.entries())), ignore)
+                .destructive()
                 .open(
                         "button.discard-secrets",
                         () ->

@@ -43,6 +43,7 @@ public final class SessionsView extends ConsoleView {
 
     private void end(OpenSession session) {
         confirm(
+                "end-session",
                 getTranslation("sessions.end", session.who()),
                 getTranslation("sessions.endHelp"),
                 () -> {

@@ -146,7 +146,9 @@ public final class TlsView extends LiveView<TlsStatus> {
         mode.setValue(shown.mode());
         new Form(this, getTranslation("button.tls-mode"))
                 .with(mode, new Paragraph(getTranslation("tls.modeHelp")))
-                .open("button.save", () -> show(operator().feature(TlsActions.class).setMode(mode.getValue())));
+                .open(
+                        "button.save",
+                        () -> show(operator().feature(TlsActions.class).setMode(mode.getValue())));
     }
 
     private void prepare() {
@@ -170,6 +172,7 @@ public final class TlsView extends LiveView<TlsStatus> {
 
     private void activate() {
         confirm(
+                "activate-ca",
                 getTranslation("tls.activate"),
                 getTranslation("tls.activateHelp"),
                 () -> show(operator().feature(TlsActions.class).activateAuthority()));

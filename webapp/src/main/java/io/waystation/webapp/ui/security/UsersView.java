@@ -71,7 +71,9 @@ public final class UsersView extends ConsoleView {
         GrantFields role = new GrantFields(user.grant());
         new Form(this, user.name())
                 .with(role)
-                .open("button.save", () -> operator().feature(Users.class).changeRole(user, role.value()));
+                .open(
+                        "button.save",
+                        () -> operator().feature(Users.class).changeRole(user, role.value()));
     }
 
     private void resetPassword(User user) {
@@ -83,11 +85,15 @@ public final class UsersView extends ConsoleView {
                 .with(password)
                 .open(
                         "button.reset-password",
-                        () -> operator().feature(Users.class).resetPassword(user.name(), password.getValue()));
+                        () ->
+                                operator()
+                                        .feature(Users.class)
+                                        .resetPassword(user.name(), password.getValue()));
     }
 
     private void remove(User user) {
         confirm(
+                "remove-user",
                 getTranslation("users.remove", user.name()),
                 getTranslation("users.removeHelp"),
                 () -> {

@@ -61,9 +61,12 @@ public record TopicPolicies(List<TopicPolicy> all) {
 
     /** Returns a topic's storage quota in bytes, or 0 if it has none. */
     public long quotaBytes(String topic) {
-        return first(topic, policy -> policy.quotaBytes() != null)
-                .map(TopicPolicy::quotaBytes)
-                .orElse(0L);
+        return quotaOf(topic).map(TopicPolicy::quotaBytes).orElse(0L);
+    }
+
+    /** Returns the policy that decides a topic's storage quota. */
+    public Optional<TopicPolicy> quotaOf(String topic) {
+        return first(topic, policy -> policy.quotaBytes() != null);
     }
 
     private Optional<TopicPolicy> first(String topic, Predicate<TopicPolicy> decides) {

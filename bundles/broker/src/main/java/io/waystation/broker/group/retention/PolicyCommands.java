@@ -5,6 +5,7 @@ import io.waystation.broker.group.command.Completion;
 import io.waystation.broker.group.command.Refusable;
 import io.waystation.broker.group.command.Refusal;
 import io.waystation.broker.group.command.Reply;
+import io.waystation.broker.group.config.GroupSetup;
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.retention.Cutoffs.Cutoff;
 import io.waystation.broker.group.settings.GroupSettings;
@@ -79,6 +80,11 @@ public final class PolicyCommands {
     /** Returns the committed policies by pattern, including deleted ones. */
     public Map<String, DataSetting> list() {
         return TopicPolicy.byPattern(settings.report().stored());
+    }
+
+    /** Returns a topic's limits, as in {@code age=30d size=unlimited}. Runs on the executor. */
+    public String limitsOf(String topic, GroupSetup.Retention group) {
+        return settings.policies().describe(topic, group);
     }
 
     /** Replies with the effect of {@link #set}, or with the refusal that it would meet. */

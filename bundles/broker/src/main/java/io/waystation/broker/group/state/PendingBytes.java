@@ -35,14 +35,15 @@ public final class PendingBytes {
      *
      * @param bytes the size of its scheduled and half messages
      */
-    public record Tally(long bytes, long scheduled, long scheduledBytes) {
-        static final Tally NONE = new Tally(0, 0, 0);
+    public record Tally(long bytes, long scheduled, long scheduledBytes, long half) {
+        static final Tally NONE = new Tally(0, 0, 0, 0);
 
         Tally plus(Tally other) {
             return new Tally(
                     bytes + other.bytes,
                     scheduled + other.scheduled,
-                    scheduledBytes + other.scheduledBytes);
+                    scheduledBytes + other.scheduledBytes,
+                    half + other.half);
         }
     }
 
@@ -117,8 +118,8 @@ public final class PendingBytes {
             byTopic.merge(
                     topic,
                     prefix == StateKeys.TIMER
-                            ? new Tally(bytes, sign, bytes)
-                            : new Tally(bytes, 0, 0),
+                            ? new Tally(bytes, sign, bytes, 0)
+                            : new Tally(bytes, 0, 0, sign),
                     Tally::plus);
             byTopic.remove(topic, Tally.NONE);
         }

@@ -129,6 +129,21 @@ public final class StorageGuard implements GroupFeature {
         }
     }
 
+    /** Replies, on the group's executor, with the use of one topic. Thread-safe. */
+    public void use(String topic, Reply<TopicUse> reply) {
+        if (!executor.execute(() -> reply.done(useOf(topic)))) {
+            reply.refused(Refusal.overloaded());
+        }
+    }
+
+    private TopicUse useOf(String topic) {
+        TopicUse use = parts.meter.use(topic, parts.rules.get());
+        Holding holding = use.holding();
+        return holding != null && isRefused(holding)
+                ? new TopicUse(holding.refused(), use.pending(), use.isCounted(), use.rules())
+                : use;
+    }
+
     private StorageStatus statusOf(List<Holding> holdings, int holdingsMax) {
         // Sends must not be refused by an older measurement than the one that is shown.
         quotas.expire();

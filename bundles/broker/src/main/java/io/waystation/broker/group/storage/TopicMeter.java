@@ -1,5 +1,6 @@
 package io.waystation.broker.group.storage;
 
+import io.waystation.broker.group.config.DataRules;
 import io.waystation.broker.group.config.TopicPolicies;
 import io.waystation.broker.group.format.Names;
 import io.waystation.broker.group.format.TopicSettings;
@@ -74,6 +75,18 @@ public final class TopicMeter {
     long bytes(TopicSettings topic) {
         pending.startCounting(executor);
         return holding(topic, Set.of(), 0).bytes();
+    }
+
+    /** Measures one topic without its holders; only its pending messages if it does not exist. */
+    TopicUse use(String name, DataRules rules) {
+        pending.startCounting(executor);
+        TopicSettings topic = state.topic(name);
+        long quotaBytes = rules.policies().quotaBytes(name);
+        return new TopicUse(
+                topic == null ? null : holding(topic, Set.of(), quotaBytes),
+                pending.of(name),
+                pending.isMeasured(),
+                rules);
     }
 
     /** Returns a function like {@link #bytes}, whose figures for retries are current. */

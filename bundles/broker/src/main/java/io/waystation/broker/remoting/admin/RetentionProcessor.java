@@ -28,13 +28,16 @@ public final class RetentionProcessor {
     private final RemovalProcessor removals;
     private final PolicyProcessor policies;
     private final ScheduledProcessor scheduled;
+    private final TopicSummaryProcessor summaries;
 
     public RetentionProcessor(
             RetentionControl control,
             ScheduledMessages scheduled,
             RemovalLog removals,
             GroupView view,
-            Sessions sessions) {
+            Sessions sessions,
+            TopicSummaryProcessor summaries) {
+        this.summaries = summaries;
         this.control = control;
         policies = new PolicyProcessor(control.policies(), view, sessions);
         this.scheduled = new ScheduledProcessor(scheduled);
@@ -58,13 +61,14 @@ public final class RetentionProcessor {
             case "listScheduled" -> scheduled.step(channel, request, false);
             case "discardScheduled" -> scheduled.step(channel, request, true);
             case "removals" -> removals.list(channel, request);
+            case "summary" -> summaries.summarize(channel, request);
             default ->
                     throw new WireException(
                             ResponseCode.INVALID_PARAMETER,
                             "the action must be status, release, resume, confirm, policies,"
                                     + " previewPolicy, previewPolicies, setPolicy, setPolicies,"
-                                    + " previewPurge, purge, listScheduled, discardScheduled or"
-                                    + " removals");
+                                    + " previewPurge, purge, listScheduled, discardScheduled,"
+                                    + " removals or summary");
         }
     }
 

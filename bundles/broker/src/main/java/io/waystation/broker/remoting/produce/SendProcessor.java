@@ -106,6 +106,12 @@ public final class SendProcessor {
             if (forwarder.forward(channel, request)) {
                 return;
             }
+            context.traffic()
+                    .senders()
+                    .record(
+                            header.topic(),
+                            header.producerGroup(),
+                            channel.remoteAddress().getAddress());
             if (!header.batch()
                     && cancels.handle(channel, request, header, ClientSession.of(channel).scan())) {
                 return;

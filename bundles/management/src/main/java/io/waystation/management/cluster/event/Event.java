@@ -1,17 +1,21 @@
 package io.waystation.management.cluster.event;
 
+import io.waystation.management.Change;
 import io.waystation.management.cluster.MasterChange;
 import io.waystation.management.cluster.RoleChange;
 import io.waystation.management.core.audit.AuditRecord;
+
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Something that happened to the cluster. It names no user, because only administrators may read
  * the audit log. Immutable.
  *
  * @param atMs the time in epoch milliseconds; 0 if it is unknown
- * @param subject the broker group, node, site or backup; empty for the whole cluster
- * @param before the previous master or primary site; otherwise empty
- * @param after the new master or primary site; otherwise empty
+ * @param subject the broker group, node, site, backup or alarm; empty for the whole cluster
+ * @param before the previous master or primary site, or when an alarm began; otherwise empty
+ * @param after the new master or primary site, or where an alarm occurred; otherwise empty
  * @param reason the {@link RoleChange#reason} of a master change; otherwise empty
  * @param downtimeMs for how long the group accepted no messages; -1 if it is unknown
  */
@@ -24,6 +28,9 @@ public record Event(
         String reason,
         long downtimeMs) {
 
+    private static final Pattern MASTER_CHANGE =
+            Pattern.compile("(\\S*) reason=(.*) atMs=(\\d+) downtimeMs=(-?\\d+)");
+
     /** What the subject of an event names. */
     public enum Subject {
         BROKER_GROUP,
@@ -32,7 +39,7 @@ public record Event(
         NONE
     }
 
-    /** The kinds of events. All but the first are named as their action in the audit log. */
+    /** The kinds of events. They are named as their action in the audit log. */
     public enum Kind {
         MASTER_CHANGE(Subject.BROKER_GROUP),
         SITE_FAILOVER(Subject.BROKER_GROUP),
@@ -56,7 +63,8 @@ public record Event(
         DECOMMISSION_NODE(Subject.OTHER),
         APPLY_NODE_SETTINGS(Subject.NONE),
         UPGRADE_CLUSTER(Subject.NONE),
-        FINALIZE_UPGRADE(Subject.NONE);
+        FINALIZE_UPGRADE(Subject.NONE),
+        ALARM_ENDED(Subject.OTHER);
 
         private final Subject subject;
 
@@ -85,7 +93,30 @@ public record Event(
                 change.withoutServiceMs());
     }
 
+    /** Returns a master change in the form of an audit record, which {@link #of} reads again. */
+    Change toChange() {
+        return new Change(
+                subject,
+                before,
+                "%s reason=%s atMs=%d downtimeMs=%d".formatted(after, reason, atMs, downtimeMs));
+    }
+
     static Event of(Kind kind, AuditRecord record) {
+        Matcher master = MASTER_CHANGE.matcher(record.after());
+        if (kind == Kind.MASTER_CHANGE && master.matches()) {
+            return new Event(
+                    Long.parseLong(master.group(3)),
+                    kind,
+                    record.target(),
+                    record.before(),
+                    master.group(1),
+                    master.group(2),
+                    Long.parseLong(master.group(4)));
+        }
+        if (kind == Kind.ALARM_ENDED) {
+            return new Event(
+                    record.atMs(), kind, record.target(), record.before(), record.after(), "", -1);
+        }
         return new Event(
                 record.atMs(),
                 kind,

@@ -9,10 +9,12 @@ import io.waystation.management.core.feature.ManagementFeature;
 import io.waystation.management.core.feature.NodeServices;
 import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.management.core.state.Controller;
+import io.waystation.management.monitoring.alert.AlarmBoard;
+import io.waystation.management.monitoring.alert.EndedAlarms;
 import io.waystation.spi.site.DisasterRecovery;
 import io.waystation.spi.site.SiteConfigurations;
 
-
+import java.time.InstantSource;
 import java.util.List;
 
 /** The cluster's events. */
@@ -32,10 +34,22 @@ public final class EventFeature implements ManagementFeature {
                 new MembershipRecorder(
                         node.get(LocalNode.class).id(), node.get(NodeCalls.class), guard);
         node.onStop(node.get(Controller.class).subscribe("the events", membership)::close);
+        EndedAlarms ended =
+                new EndedAlarms(
+                        node.get(AlarmBoard.class),
+                        change -> {
+                            if (duty.isOnDuty()) {
+                                guard.record(
+                                        "(alarms)",
+                                        "automatic",
+                                        Event.Kind.ALARM_ENDED.name(),
+                                        change,
+                                        ActionGuard.DONE);
+                            }
+                        });
+        InstantSource clock = node.get(InstantSource.class);
+        node.onPoll(() -> ended.poll(clock.millis()));
         node.onPoll(new PairingRecorder(node.get(SiteConfigurations.class), duty, guard)::poll);
-        node.onPoll(
-                () ->
-                        recovery.find().filter(_ -> duty.isOnDuty())
-                                .ifPresent(recorder::poll));
+        node.onPoll(() -> recovery.find().filter(_ -> duty.isOnDuty()).ifPresent(recorder::poll));
     }
 }

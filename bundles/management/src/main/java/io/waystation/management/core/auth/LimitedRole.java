@@ -36,6 +36,12 @@ public record LimitedRole(
 
     static final String KEY = DocumentType.LIMITED_ROLE.key();
 
+    /**
+     * With a role's name, the key of its webhook. The name makes every release encrypt it, and back
+     * it up and mirror it like the cluster's webhook.
+     */
+    public static final String WEB_HOOK_KEY = "setting.WEB_HOOK_SECRET.";
+
     private static final int PATTERNS_MAX = 50;
     private static final Pattern NAME =
             Pattern.compile("(?!(viewer|operator|administrator|none)$)[a-z0-9][a-z0-9_-]{0,39}");
@@ -45,7 +51,8 @@ public record LimitedRole(
         groups = groups.stream().map(String::strip).distinct().toList();
     }
 
-    boolean covers(Resource resource) {
+    /** Returns whether the role's names include a resource. */
+    public boolean covers(Resource resource) {
         return wholeCluster
                 || switch (resource.kind()) {
                     case TOPIC -> matches(topics, resource.name());
@@ -142,7 +149,8 @@ public record LimitedRole(
         }
     }
 
-    static Optional<LimitedRole> find(KeyValues stored, String name) {
+    /** Returns a stored role. */
+    public static Optional<LimitedRole> find(KeyValues stored, String name) {
         return Optional.ofNullable(stored.values().get(KEY + name)).map(LimitedRole::parse);
     }
 

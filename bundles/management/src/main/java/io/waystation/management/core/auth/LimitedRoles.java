@@ -132,7 +132,10 @@ public final class LimitedRoles {
                     "The role is in use; first remove it from {0}",
                     String.join("; ", holders));
         }
-        return Map.of(LimitedRole.KEY + name, "");
+        String webHook = LimitedRole.WEB_HOOK_KEY + name;
+        return stored.values().containsKey(webHook)
+                ? Map.of(LimitedRole.KEY + name, "", webHook, "")
+                : Map.of(LimitedRole.KEY + name, "");
     }
 
     private List<String> holders(KeyValues stored, String role) {

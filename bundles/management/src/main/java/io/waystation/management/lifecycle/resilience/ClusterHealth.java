@@ -12,8 +12,8 @@ import java.util.Optional;
  * The availability of a cluster, as observed at one time. Immutable.
  *
  * @param groupsUp the number of broker groups that accept messages
- * @param isDegraded whether an alarm is active, a node is unreachable or a replica or mirror is out
- *     of sync
+ * @param isDegraded whether an alarm of the cluster is active, a node is unreachable or a replica
+ *     or mirror is out of sync
  */
 public record ClusterHealth(int nodesUp, int nodes, int groupsUp, int groups, boolean isDegraded) {
 
@@ -47,7 +47,7 @@ public record ClusterHealth(int nodesUp, int nodes, int groupsUp, int groups, bo
                                                         && !failsProbes(group, alarms))
                                 .count(),
                 groups.size(),
-                !alarms.isEmpty()
+                alarms.stream().anyMatch(alarm -> !alarm.type().concernsApplications())
                         || link.isInterrupted()
                         || nodesUp < nodes.size()
                         || groups.stream()

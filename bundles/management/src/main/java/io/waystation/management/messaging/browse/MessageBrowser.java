@@ -23,6 +23,7 @@ import io.waystation.wire.message.Names;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +36,7 @@ import java.util.function.Supplier;
 /** Pages through the stored messages of a topic on behalf of one user. Thread-safe; calls block. */
 public final class MessageBrowser {
     private static final int PAGE_MAX = 1_000;
+    private static final int SEARCHED_MAX = 100_000;
 
     private final ActionContext context;
     private final Cluster cluster;
@@ -236,6 +238,34 @@ public final class MessageBrowser {
         MessageQuery query =
                 new MessageQuery(topic, queue, offset, fromMs, toMs, tag, text, newestFirst);
         return page(query, cursor.isEmpty() ? select(query).cursor() : cursor, limit);
+    }
+
+    /**
+     * Returns the positions of all pending dead letters that a search finds.
+     *
+     * @throws ManagementException INVALID if there are too many to select or to search at once
+     */
+    public List<String> pendingMatches(Selection selection) {
+        List<String> positions = new ArrayList<>();
+        long scanned = 0;
+        for (String cursor = selection.cursor(); !cursor.isEmpty(); ) {
+            MessagePage page = page(selection.query(), cursor, PAGE_MAX);
+            page.messages().stream()
+                    .filter(row -> !row.resent())
+                    .forEach(row -> positions.add(row.position()));
+            scanned += page.scanned();
+            cursor = page.next();
+            if (positions.size() > DeadLetterSelection.SELECTED_MAX
+                    || (scanned >= SEARCHED_MAX && !cursor.isEmpty())) {
+                throw Reason.INVALID.because(
+                        "TOO_MANY_MATCHES",
+                        "A filter can select at most {0} of {1} dead letters at a time; choose a"
+                                + " shorter time range",
+                        DeadLetterSelection.SELECTED_MAX,
+                        SEARCHED_MAX);
+            }
+        }
+        return positions;
     }
 
     /**

@@ -7,5 +7,7 @@ import java.util.List;
  *
  * @param scanned how many messages this page covers, matching or not
  * @param next the cursor of the next page; empty on the last page
+ * @param unreadable how many of the scanned messages have a body that could not be searched
  */
-public record MessagePage(List<MessageSummary> messages, long scanned, String next) {}
+public record MessagePage(
+        List<MessageSummary> messages, long scanned, String next, long unreadable) {}

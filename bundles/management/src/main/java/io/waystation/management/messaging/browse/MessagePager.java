@@ -31,7 +31,12 @@ final class MessagePager {
      * A buffered message. Its log position, in fixed-width hexadecimal, orders messages stored in
      * the same millisecond.
      */
-    private record Entry(MessageSummary summary, String position, int chars, boolean matches) {}
+    private record Entry(
+            MessageSummary summary,
+            String position,
+            int chars,
+            boolean matches,
+            boolean isUnreadable) {}
 
     private static final Comparator<Entry> OLDEST_FIRST =
             Comparator.<Entry>comparingLong(entry -> entry.summary.storedAtMs())
@@ -61,6 +66,7 @@ final class MessagePager {
         List<MessageSummary> found = new ArrayList<>();
         int scanned = 0;
         long chars = 0;
+        long unreadable = 0;
         while (!heads.isEmpty()
                 && found.size() < limit
                 && scanned < SCANNED_MAX
@@ -69,6 +75,7 @@ final class MessagePager {
             Entry entry = source.take();
             scanned++;
             chars += entry.chars;
+            unreadable += entry.isUnreadable ? 1 : 0;
             if (entry.matches) {
                 found.add(entry.summary);
             }
@@ -79,7 +86,8 @@ final class MessagePager {
         return new MessagePage(
                 found,
                 scanned,
-                QueueRange.encode(heads.stream().map(source -> source.remaining).toList()));
+                QueueRange.encode(heads.stream().map(source -> source.remaining).toList()),
+                unreadable);
     }
 
     private Entry entry(FoundMessage message) {
@@ -88,7 +96,8 @@ final class MessagePager {
                 MessageSummary.of(message, isResent.test(message)),
                 id.substring(id.length() - POSITION_DIGITS),
                 message.body().length(),
-                query.matches(message));
+                query.matches(message),
+                query.cannotDecide(message));
     }
 
     /**

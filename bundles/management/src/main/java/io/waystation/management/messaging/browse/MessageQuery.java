@@ -2,6 +2,7 @@ package io.waystation.management.messaging.browse;
 
 import io.waystation.management.messaging.FoundMessage;
 
+import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
 /**
@@ -38,7 +39,29 @@ public record MessageQuery(
         return (tag.isEmpty() || tag.equals(message.tag()))
                 && (text.isEmpty()
                         || hasText(message.body())
+                        || hasEncodedText(message)
                         || message.properties().values().stream().anyMatch(this::hasText));
+    }
+
+    /** Finds text in GBK, and the strings in a binary format such as Protocol Buffers. */
+    private boolean hasEncodedText(FoundMessage message) {
+        return !message.isText()
+                && message.hasReadableBody()
+                && hasText(
+                        message.text()
+                                .orElseGet(
+                                        () ->
+                                                new String(
+                                                        message.bodyBytes(),
+                                                        StandardCharsets.UTF_8)));
+    }
+
+    /** Returns whether the message may hold the text in a body that cannot be read. */
+    boolean cannotDecide(FoundMessage message) {
+        return !text.isEmpty()
+                && !message.hasReadableBody()
+                && (tag.isEmpty() || tag.equals(message.tag()))
+                && !matches(message);
     }
 
     private boolean hasText(String value) {

@@ -25,7 +25,7 @@ public record MessageSummary(
     private static final int PREVIEW_CHARS = 200;
 
     static MessageSummary of(FoundMessage message, boolean resent) {
-        String body = message.body();
+        String body = message.text().orElse(message.body());
         String preview =
                 body.codePointCount(0, body.length()) <= PREVIEW_CHARS
                         ? body
@@ -41,5 +41,10 @@ public record MessageSummary(
                 preview,
                 resent,
                 message.isBodyWithheld());
+    }
+
+    /** Returns the place in the topic, as {@code brokerGroup/queue/offset}. */
+    public String position() {
+        return brokerGroup + "/" + queue + "/" + offset;
     }
 }

@@ -21,7 +21,7 @@ public final class JmsFeature implements ManagementFeature {
 
     @Override
     public List<Class<?>> endpoints() {
-        return List.of(JmsManagement.class, JmsApi.class, JmsPolicies.class);
+        return List.of(JmsManagement.class, JmsBrowser.class, JmsApi.class, JmsPolicies.class);
     }
 
     @Override

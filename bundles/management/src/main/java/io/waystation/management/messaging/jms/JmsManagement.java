@@ -1,7 +1,5 @@
 package io.waystation.management.messaging.jms;
 
-import io.waystation.management.Endpoint;
-import io.waystation.management.Default;
 import static io.waystation.management.messaging.jms.JmsCalls.request;
 import static io.waystation.management.messaging.jms.JmsCalls.validName;
 import static io.waystation.management.messaging.jms.JmsCalls.withArguments;
@@ -10,13 +8,13 @@ import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
 import io.waystation.management.ClientErrors;
+import io.waystation.management.Endpoint;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Rejection;
 import io.waystation.management.Resource;
 import io.waystation.management.Role;
 import io.waystation.management.core.connect.Cluster;
-import io.waystation.management.messaging.Messages;
 import io.waystation.management.monitoring.metrics.JmsSample;
 import io.waystation.management.monitoring.metrics.JmsSamples;
 import io.waystation.wire.jms.JmsAddress;
@@ -38,7 +36,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Function;
-import java.util.function.Predicate;
 
 /** Manages JMS destinations, subscriptions and transactions for one operator. Thread-safe. */
 public final class JmsManagement {
@@ -231,45 +228,6 @@ public final class JmsManagement {
     }
 
     /**
-     * Returns up to 100 available messages of a queue.
-     *
-     * @param cursor the cursor from the previous page; empty for the first page
-     */
-    @Endpoint(
-            route = "GET /jms/queues/{name}/messages",
-            action = "SEE_MESSAGES",
-            summary = "Returns a page of a queue")
-    public JmsMessage.Page browse(String queue, @Default("") String selector, @Default("") String cursor) {
-        Predicate<Resource> bodies =
-                context.bodies(
-                        Resource.destination(queue),
-                        change(DestinationKind.QUEUE, queue, "selector=" + selector));
-        return context.on(Resource.destination(queue))
-                .read(
-                        Messages.SEE_MESSAGES,
-                        () -> {
-                            JmsFields request =
-                                    request(DestinationKind.QUEUE, queue)
-                                            .with(JmsField.SELECTOR, selector);
-                            Long next = cursor.isEmpty() ? 0 : number("cursor", cursor);
-                            List<JmsFields> items = List.of();
-                            while (items.isEmpty() && next != null) {
-                                JmsFields page =
-                                        broker.call(
-                                                JmsCommand.BROWSE,
-                                                request.with(JmsField.CURSOR, next));
-                                items = page.get(JmsField.ITEMS);
-                                next = page.find(JmsField.CURSOR);
-                            }
-                            return new JmsMessage.Page(
-                                    items.stream()
-                                            .map(item -> JmsMessage.of(item, bodies))
-                                            .toList(),
-                                    next == null ? "" : next.toString());
-                        });
-    }
-
-    /**
      * Deletes the messages that match the selector, except those that are being delivered to a
      * consumer. Returns the number of deleted messages.
      */
@@ -420,7 +378,7 @@ public final class JmsManagement {
         return count;
     }
 
-    private static long number(String what, String text) {
+    static long number(String what, String text) {
         try {
             return Long.parseLong(text);
         } catch (NumberFormatException e) {
@@ -430,7 +388,7 @@ public final class JmsManagement {
         }
     }
 
-    private static Change change(DestinationKind kind, String name, String detail) {
+    static Change change(DestinationKind kind, String name, String detail) {
         return new Change(kind.name().toLowerCase(Locale.ROOT) + " " + name, "", detail);
     }
 }

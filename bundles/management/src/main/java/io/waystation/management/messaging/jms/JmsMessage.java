@@ -27,8 +27,8 @@ import java.util.function.UnaryOperator;
  *
  * @param destination the destination to which the message was sent; for a dead letter, the original
  *     one
- * @param preview the first KiB of the body: text for a text message, otherwise hexadecimal; empty
- *     for a body that was sent in chunks
+ * @param preview the start of the body, by default one KiB: text for a text message, otherwise
+ *     hexadecimal; empty for a body that was sent in chunks
  * @param bodyType {@code none}, {@code text}, {@code bytes}, {@code map}, {@code stream} or {@code
  *     object}
  * @param headers every JMS header by name; empty if it is not set. Times are epoch milliseconds
@@ -100,6 +100,10 @@ public record JmsMessage(
      * @param bodies the test from {@link ActionContext#bodies}
      */
     public static JmsMessage of(JmsFields item, Predicate<Resource> bodies) {
+        return of(item, bodies, PREVIEW_BYTES);
+    }
+
+    static JmsMessage of(JmsFields item, Predicate<Resource> bodies, int previewBytes) {
         JmsFields envelope = JmsFields.decode(item.get(JmsField.MESSAGE));
         Map<String, String> properties = new TreeMap<>();
         Map<String, String> types = new TreeMap<>();
@@ -113,7 +117,7 @@ public record JmsMessage(
         byte[] body = envelope.get(JmsField.BODY, new byte[0]);
         String destination = envelope.get(JmsField.DESTINATION).name();
         boolean isBodyWithheld = !bodies.test(Resource.destination(destination));
-        int shown = isBodyWithheld ? 0 : Math.min(body.length, PREVIEW_BYTES);
+        int shown = isBodyWithheld ? 0 : Math.min(body.length, previewBytes);
         boolean isText = bodyType == JmsBodyType.TEXT;
         return new JmsMessage(
                 envelope.get(JmsField.MESSAGE_ID, ""),

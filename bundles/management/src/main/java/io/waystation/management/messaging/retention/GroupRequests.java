@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /** Sends the retention commands for topics to the broker groups. Thread-safe. */
-record GroupRequests(Cluster cluster, GroupReader groups) {
+public record GroupRequests(Cluster cluster, GroupReader groups) {
 
     /** Returns the address of every group's master, by group, or fails if one has none. */
     Map<String, String> masters() {
@@ -148,7 +148,7 @@ record GroupRequests(Cluster cluster, GroupReader groups) {
     }
 
     /** Sends a query to a group's master at its own address, which also works on a mirror site. */
-    Map<String, String> query(BrokerGroup group, String action, Map<String, String> fields) {
+    public Map<String, String> query(BrokerGroup group, String action, Map<String, String> fields) {
         return cluster.admin().controlRetention(masterOf(group), action, fields);
     }
 

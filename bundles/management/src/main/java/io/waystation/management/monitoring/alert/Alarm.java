@@ -6,13 +6,16 @@ import io.waystation.management.monitoring.alert.AlarmType.Severity;
 import io.waystation.management.monitoring.metrics.JmsLoad;
 import io.waystation.management.monitoring.notification.Episode.Description;
 import io.waystation.spi.alarm.ReplicaAlarm;
+import io.waystation.wire.message.Names;
 
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * One occurrence of an {@link AlarmType}. Immutable.
@@ -43,6 +46,8 @@ public record Alarm(
                     .thenComparingInt(alarm -> AlarmCatalog.position(alarm.name));
 
     private static final Pattern PLACEHOLDER = Pattern.compile("\\{(\\w+)}");
+
+    private static final Pattern BACKLOG = Pattern.compile("\\d+ in topic (\\S+) \\(");
 
     /** The identity of an alarm, which stays the same when its value changes. */
     public record Cause(String kind, String of, String subject) {
@@ -123,13 +128,52 @@ public record Alarm(
         return type().scope() == Scope.REPLICA ? item().split(" ", 2)[0] : "";
     }
 
-    /** Returns what a user's roles must cover to see this alarm. */
-    Resource resource() {
+    /** Returns what this alarm is about. A user whose roles cover any of it sees the alarm. */
+    List<Resource> resources() {
+        return switch (type().owner()) {
+            case TOPIC -> List.of(Resource.topic(item()));
+            case DESTINATION -> List.of(JmsLoad.resourceOf(item()));
+            case READER -> readerAndTopics();
+            case APPLICATION, CLUSTER -> List.of(sampledResource());
+        };
+    }
+
+    private Resource sampledResource() {
         if (type().scope() != Scope.QUEUE || of.isEmpty()) {
             return Resource.CLUSTER;
         }
         // Only the subject of a JMS destination has a space.
         return of.contains(" ") ? JmsLoad.resourceOf(of) : Resource.group(group());
+    }
+
+    /** The fields of a replica's alarm are released, so only its text can name the topics. */
+    private List<Resource> readerAndTopics() {
+        Stream<Resource> reader =
+                Stream.of(item())
+                        .filter(name -> !name.isEmpty())
+                        .map(
+                                name ->
+                                        Names.isDlqTopic(name)
+                                                ? Resource.topic(name)
+                                                : Resource.group(name));
+        Stream<Resource> topics =
+                BACKLOG.matcher(detail).results().map(match -> Resource.topic(match.group(1)));
+        List<Resource> all = Stream.concat(reader, topics).distinct().toList();
+        return all.isEmpty() ? List.of(Resource.CLUSTER) : all;
+    }
+
+    boolean concerns(Predicate<Resource> isPermitted) {
+        return resources().stream().anyMatch(isPermitted);
+    }
+
+    /** Returns this alarm without the names that a user may not see. It must concern the user. */
+    Alarm restrictedTo(Predicate<Resource> isPermitted) {
+        List<Resource> all = resources();
+        if (all.stream().allMatch(isPermitted)) {
+            return this;
+        }
+        String own = all.stream().filter(isPermitted).findFirst().orElseThrow().name();
+        return new Alarm(name, severity, kind, of, value, sinceMs, own, "");
     }
 
     /** Returns whether alarms of consumer groups or destinations may be missing during this one. */

@@ -6,20 +6,24 @@ import io.waystation.management.Change;
 import io.waystation.management.Default;
 import io.waystation.management.Endpoint;
 import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.Resource;
 import io.waystation.management.Role;
 import io.waystation.management.core.connect.ClusterStatus;
 
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /**
  * Acknowledges and silences alarms on behalf of one operator. Changes need a controller leader and
  * feature level 4. They affect neither the cluster check nor the metrics. Thread-safe.
  */
 public final class AlarmActions {
-    public static final Action ACKNOWLEDGE_ALARM = Action.of("ACKNOWLEDGE_ALARM", Role.OPERATOR);
+    public static final Action ACKNOWLEDGE_ALARM =
+            Action.of("ACKNOWLEDGE_ALARM", Role.OPERATOR).byName();
     public static final Action SILENCE_ALARM = Action.of("SILENCE_ALARM", Role.OPERATOR);
 
     static final int SILENCES_MAX = 100;
@@ -44,10 +48,11 @@ public final class AlarmActions {
             action = "ACKNOWLEDGE_ALARM",
             summary = "Acknowledges the active occurrences of an alarm, until they end")
     public void acknowledge(String name, @Default("") String comment) {
-        context.change(
-                ACKNOWLEDGE_ALARM,
-                new Change(name, "", ("acknowledged " + comment).strip()),
-                () -> record(name, requireActive(name), checked("comment", comment)));
+        context.filtered()
+                .change(
+                        ACKNOWLEDGE_ALARM,
+                        new Change(name, "", ("acknowledged " + comment).strip()),
+                        () -> record(name, requireActive(name), checked("comment", comment)));
     }
 
     @Endpoint(
@@ -55,10 +60,22 @@ public final class AlarmActions {
             action = "ACKNOWLEDGE_ALARM",
             summary = "Withdraws the acknowledgement of an alarm")
     public void unacknowledge(String name) {
-        context.change(
-                ACKNOWLEDGE_ALARM,
-                new Change(name, "acknowledged", "new"),
-                () -> record(known(name), List.of(), ""));
+        context.filtered()
+                .change(
+                        ACKNOWLEDGE_ALARM,
+                        new Change(name, "acknowledged", "new"),
+                        () -> withdraw(known(name)));
+    }
+
+    private void withdraw(String name) {
+        boolean ownsAll = context.permitted(ACKNOWLEDGE_ALARM).test(Resource.CLUSTER);
+        store.change(
+                now ->
+                        ownsAll
+                                ? now.withAcknowledgements(
+                                        now.acknowledgements().stream()
+                                                .filter(each -> !each.name().equals(name)))
+                                : now.withoutAcknowledgementOf(Set.copyOf(own(name))));
     }
 
     private void record(String name, List<Alarm.Cause> causes, String comment) {
@@ -148,9 +165,17 @@ public final class AlarmActions {
         return next;
     }
 
+    /** Returns the active occurrences of an alarm that the user may acknowledge. */
+    private List<Alarm.Cause> own(String name) {
+        Predicate<Resource> isPermitted = context.permitted(ACKNOWLEDGE_ALARM);
+        return board.list().stream()
+                .filter(alarm -> alarm.is(name) && alarm.concerns(isPermitted))
+                .map(Alarm::cause)
+                .toList();
+    }
+
     private List<Alarm.Cause> requireActive(String name) {
-        List<Alarm.Cause> causes =
-                board.list().stream().filter(alarm -> alarm.is(name)).map(Alarm::cause).toList();
+        List<Alarm.Cause> causes = own(name);
         if (causes.isEmpty()) {
             throw Reason.NOT_FOUND.because(
                     "ALARM_NOT_ACTIVE", "No alarm named {0} is active", name);

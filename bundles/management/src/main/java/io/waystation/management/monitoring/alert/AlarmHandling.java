@@ -1,6 +1,9 @@
 package io.waystation.management.monitoring.alert;
 
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -27,12 +30,31 @@ record AlarmHandling(
                 silences.stream().filter(ended.negate()).toList(), acknowledgements, restart);
     }
 
-    /** Replaces the acknowledgement of an alarm. One without causes withdraws it. */
+    /** Adds an acknowledgement, which takes its occurrences over from earlier ones. */
     AlarmHandling with(Acknowledgement next) {
         return withAcknowledgements(
-                Stream.concat(
-                        acknowledgements.stream().filter(each -> !each.name().equals(next.name())),
-                        Stream.of(next)));
+                Stream.concat(without(Set.copyOf(next.causes())), Stream.of(next)));
+    }
+
+    /** Withdraws the acknowledgement of some occurrences. */
+    AlarmHandling withoutAcknowledgementOf(Set<Alarm.Cause> causes) {
+        return withAcknowledgements(without(causes));
+    }
+
+    private Stream<Acknowledgement> without(Set<Alarm.Cause> causes) {
+        return acknowledgements.stream().map(each -> each.without(causes));
+    }
+
+    /** Returns the latest acknowledgement of some occurrences, if each of them has one. */
+    Optional<Acknowledgement> covering(List<Alarm.Cause> causes) {
+        Set<Alarm.Cause> open = new HashSet<>(causes);
+        Acknowledgement latest = null;
+        for (Acknowledgement each : acknowledgements) {
+            if (open.removeAll(Set.copyOf(each.causes()))) {
+                latest = each;
+            }
+        }
+        return Optional.ofNullable(latest).filter(_ -> open.isEmpty());
     }
 
     AlarmHandling withAcknowledgements(Stream<Acknowledgement> next) {

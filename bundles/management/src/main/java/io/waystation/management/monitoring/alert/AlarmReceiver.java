@@ -52,7 +52,8 @@ public interface AlarmReceiver {
     /** Returns whether the settings name any receiver. */
     static boolean isAnyIn(KeyValues settings) {
         return !Setting.WEB_HOOK.in(settings).isEmpty()
-                || !Setting.MAIL_SERVER.in(settings).isEmpty();
+                || !Setting.MAIL_SERVER.in(settings).isEmpty()
+                || !TeamWebHook.rolesIn(settings).isEmpty();
     }
 
     /** Returns up to 300 characters of a server's response as one line, for an error message. */

@@ -2,12 +2,14 @@ package io.waystation.management.monitoring.alert;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 
 /**
  * The declaration of an alarm: one entry of the {@link AlarmCatalog}. Immutable. Messages, pages
  * and commands may contain the placeholders of {@link Alarm#fill}. Omitted texts are empty.
  *
  * @param name identifies the alarm in the API, metrics and silences, so it must never change
+ * @param owner whose alarm it is, if a replica raises it about an application
  * @param revision the catalog's revision that added the alarm: 0 up to release 1.0.0, and 1 in
  *     1.1.0
  * @param condition when the alarm is raised by default, in Markdown
@@ -25,6 +27,7 @@ public record AlarmType(
         String name,
         Severity severity,
         Scope scope,
+        Owner owner,
         int revision,
         String condition,
         Wording en,
@@ -37,6 +40,24 @@ public record AlarmType(
         boolean causedByRestart,
         boolean repeatedByMaster,
         boolean ownKind) {
+    public AlarmType {
+        // The catalog omits the owner of most alarms.
+        owner = Objects.requireNonNullElse(owner, Owner.CLUSTER);
+    }
+
+    /** What the subject of a replica's alarm names. */
+    public enum Owner {
+        /** Nothing that belongs to an application. */
+        CLUSTER,
+        /** Something of an application that no role can own, such as a message property. */
+        APPLICATION,
+        TOPIC,
+        /** A consumer group, or its dead letters. The detail names the topics. */
+        READER,
+        /** A JMS destination. */
+        DESTINATION
+    }
+
     /** The importance of an alarm, highest first. */
     public enum Severity {
         /** Service or data is lost, or about to be. */
@@ -78,6 +99,11 @@ public record AlarmType(
      */
     public record Wording(String title, String message, String remedy) {}
 
+    /** Returns whether it warns about an application, and says nothing of the cluster's health. */
+    public boolean concernsApplications() {
+        return scope == Scope.QUEUE || owner != Owner.CLUSTER;
+    }
+
     /** Returns the texts in the supported language that is closest to a locale. */
     public Wording in(Locale locale) {
         return locale.getLanguage().equals(Locale.CHINESE.getLanguage()) ? zh : en;
@@ -90,6 +116,7 @@ public record AlarmType(
                 name,
                 Severity.ERROR,
                 Scope.NODE,
+                Owner.CLUSTER,
                 0,
                 "",
                 new Wording(name, message, "Read the node's log."),

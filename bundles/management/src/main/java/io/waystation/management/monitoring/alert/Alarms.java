@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Lists the cluster's alarms and tests notifications on behalf of one operator. Thread-safe. */
 public final class Alarms {
@@ -23,7 +24,8 @@ public final class Alarms {
     public static final Action TEST_NOTIFICATION =
             Action.of("TEST_NOTIFICATION", Role.ADMINISTRATOR);
 
-    private static final String TEXT = "Waystation: test notification";
+    static final Map<String, String> TEST =
+            Map.of("text", "Waystation: test notification", "event", "test");
 
     private final ActionContext context;
     private final AlarmBoard board;
@@ -46,12 +48,27 @@ public final class Alarms {
             action = "SEE_CLUSTER",
             summary = "Lists each active alarm once, with its title, state and occurrences")
     public List<ClusterAlarm> summary() {
-        AlarmHandling all = handling.current();
-        // An acknowledgement lists the occurrences of every application.
-        boolean seesAll = context.permitted(ClusterStatus.SEE_CLUSTER).test(Resource.CLUSTER);
+        return summary(_ -> true);
+    }
+
+    /** Returns the active alarms of one topic, consumer group or JMS destination. */
+    public List<ClusterAlarm> summaryOf(Resource owner) {
+        return summary(
+                alarm -> alarm.type().concernsApplications() && alarm.resources().contains(owner));
+    }
+
+    private List<ClusterAlarm> summary(Predicate<Alarm> filter) {
+        Predicate<Resource> isPermitted = context.permitted(ClusterStatus.SEE_CLUSTER);
         return ClusterAlarm.summarize(
-                list(),
-                seesAll ? all : new AlarmHandling(all.silences(), List.of(), all.restart()));
+                        visible(isPermitted).filter(filter).toList(), handling.current())
+                .stream()
+                .map(alarm -> alarm.restrictedTo(isPermitted))
+                .toList();
+    }
+
+    private Stream<Alarm> visible(Predicate<Resource> isPermitted) {
+        return context.filtered().read(ClusterStatus.SEE_CLUSTER, board::list).stream()
+                .filter(alarm -> alarm.concerns(isPermitted));
     }
 
     /** Returns the occurrences of all active alarms, most urgent first. */
@@ -60,7 +77,8 @@ public final class Alarms {
             action = "SEE_CLUSTER",
             summary = "Lists the active alarms, most urgent first")
     public List<Alarm> list() {
-        return context.list(ClusterStatus.SEE_CLUSTER, Alarm::resource, board::list);
+        Predicate<Resource> isPermitted = context.permitted(ClusterStatus.SEE_CLUSTER);
+        return visible(isPermitted).map(alarm -> alarm.restrictedTo(isPermitted)).toList();
     }
 
     /**
@@ -99,7 +117,7 @@ public final class Alarms {
     /** Returns the error instead of throwing it, so that the other receivers are tested too. */
     private static Optional<Text> test(AlarmReceiver receiver) {
         try {
-            return Optional.of(receiver.send(Map.of("text", TEXT, "event", "test")))
+            return Optional.of(receiver.send(TEST))
                     .filter(refused -> !refused.isEmpty())
                     .map(AlarmReceiver::describeRefused);
         } catch (ManagementException e) {
@@ -113,12 +131,21 @@ public final class Alarms {
      */
     public boolean isClear() {
         Predicate<Resource> isPermitted = context.permitted(ClusterStatus.SEE_CLUSTER);
-        Predicate<Alarm> isRelevant =
-                alarm -> isPermitted.test(alarm.resource()) || alarm.masksQueues();
+        Predicate<Alarm> isRelevant = alarm -> alarm.concerns(isPermitted) || alarm.masksQueues();
         return context.filtered()
                 .read(
                         ClusterStatus.SEE_CLUSTER,
                         () -> board.isClear(System.currentTimeMillis(), isRelevant));
+    }
+
+    /** Like {@link #isClear}, but disregards the warnings about applications. */
+    public boolean isClusterClear() {
+        return context.read(
+                ClusterStatus.SEE_CLUSTER,
+                () ->
+                        board.isClear(
+                                System.currentTimeMillis(),
+                                alarm -> !alarm.type().concernsApplications()));
     }
 
     /** Returns the broker groups that had no master at the last check. Totals omit their queues. */

@@ -20,7 +20,12 @@ public final class AlertFeature implements ManagementFeature {
 
     @Override
     public List<Class<?>> endpoints() {
-        return List.of(Alarms.class, AlarmActions.class, ClusterSettings.class, AlertsApi.class);
+        return List.of(
+                Alarms.class,
+                AlarmActions.class,
+                ClusterSettings.class,
+                AlertsApi.class,
+                TeamWebHooks.class);
     }
 
     @Override

@@ -1,11 +1,13 @@
 package io.waystation.management.monitoring.alert;
 
+import io.waystation.management.Resource;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -15,7 +17,7 @@ import java.util.stream.Collectors;
  * @param title the title in English
  * @param remedy what to do, in English
  * @param places where the alarm occurs
- * @param acknowledgement null unless it covers all occurrences
+ * @param acknowledgement the latest one; null unless all occurrences are acknowledged
  * @param occurrences most urgent first; silenced ones are included only if all are silenced
  */
 public record ClusterAlarm(
@@ -53,11 +55,7 @@ public record ClusterAlarm(
         List<Alarm> audible = all.stream().filter(alarm -> !handling.isSilenced(alarm)).toList();
         List<Alarm> shown = audible.isEmpty() ? all : audible;
         List<Alarm.Cause> causes = shown.stream().map(Alarm::cause).toList();
-        Acknowledgement acknowledgement =
-                handling.acknowledgements().stream()
-                        .filter(each -> Set.copyOf(each.causes()).containsAll(causes))
-                        .findAny()
-                        .orElse(null);
+        Acknowledgement acknowledgement = handling.covering(causes).orElse(null);
         State unlessSilenced = acknowledgement == null ? State.NEW : State.ACKNOWLEDGED;
         Alarm first = shown.getFirst();
         return new ClusterAlarm(
@@ -70,5 +68,24 @@ public record ClusterAlarm(
                 shown.stream().mapToLong(Alarm::sinceMs).min().orElseThrow(),
                 acknowledgement,
                 shown);
+    }
+
+    /** Removes the names that a user may not see, also from the acknowledgement. */
+    ClusterAlarm restrictedTo(Predicate<Resource> isPermitted) {
+        if (isPermitted.test(Resource.CLUSTER)) {
+            return this;
+        }
+        List<Alarm> own =
+                occurrences.stream().map(alarm -> alarm.restrictedTo(isPermitted)).toList();
+        Acknowledgement taken =
+                acknowledgement == null
+                        ? null
+                        : new Acknowledgement(
+                                name,
+                                own.stream().map(Alarm::cause).toList(),
+                                acknowledgement.timeMs(),
+                                acknowledgement.user(),
+                                acknowledgement.comment());
+        return new ClusterAlarm(name, severity, state, title, remedy, places, sinceMs, taken, own);
     }
 }

@@ -1,6 +1,7 @@
 package io.waystation.management.monitoring.alert;
 
 import io.waystation.management.ManagementException;
+import io.waystation.management.Resource;
 import io.waystation.management.monitoring.notification.Notification;
 import io.waystation.management.monitoring.notification.Origin;
 import io.waystation.management.monitoring.notification.Outbox;
@@ -98,8 +99,11 @@ public final class Notifier implements NodeAlarmSource, AutoCloseable {
     /**
      * Records the result of an alarm check, and starts sending unless a send is in progress. Does
      * not block.
+     *
+     * @param audience selects the resources whose alarms the receiver gets
      */
-    synchronized void update(AlarmBoard board, AlarmHandling handling) {
+    synchronized void update(
+            AlarmBoard board, AlarmHandling handling, Predicate<Resource> audience) {
         checks++;
         AlarmReceiver to = receiver.get().orElse(null);
         boolean isOnDuty = to != null && isSender.getAsBoolean();
@@ -115,17 +119,19 @@ public final class Notifier implements NodeAlarmSource, AutoCloseable {
         if (!isOnDuty || checks == 1 || isClosed) {
             return;
         }
-        observe(board, handling);
+        observe(board, handling, audience);
         if (sending == null || !sending.isAlive()) {
             sending = Thread.ofVirtual().name("alarms").start(() -> send(to));
         }
     }
 
     /** A muted alarm does not begin. If it began earlier, its end is still reported. */
-    private void observe(AlarmBoard board, AlarmHandling handling) {
+    private void observe(AlarmBoard board, AlarmHandling handling, Predicate<Resource> audience) {
         long nowMs = System.currentTimeMillis();
         PlannedRestart restart = handling.restart();
-        if (restart.isInProgress(nowMs) && !handling.isSilenced(Alarm.from(restart.notice()))) {
+        if (audience.test(Resource.CLUSTER)
+                && restart.isInProgress(nowMs)
+                && !handling.isSilenced(Alarm.from(restart.notice()))) {
             outbox.announce(restart.notice());
         }
         boolean isWarmingUp = checks <= WARM_UP_CHECKS;
@@ -136,7 +142,8 @@ public final class Notifier implements NodeAlarmSource, AutoCloseable {
                                 alarm ->
                                         !handling.isSilenced(alarm)
                                                 && !restart.explains(alarm, nowMs))
-                        .map(Alarm::describe)
+                        .filter(alarm -> alarm.concerns(audience))
+                        .map(alarm -> alarm.restrictedTo(audience).describe())
                         .toList(),
                 alarm -> isWarmingUp || mayHold.test(Alarm.from(alarm)),
                 nowMs);

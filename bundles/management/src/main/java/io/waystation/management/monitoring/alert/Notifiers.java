@@ -1,5 +1,7 @@
 package io.waystation.management.monitoring.alert;
 
+import io.waystation.controller.KeyValues;
+import io.waystation.management.core.auth.LimitedRole;
 import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.management.core.state.KeyValueCache;
 import io.waystation.management.monitoring.notification.OutboxCopies;
@@ -10,12 +12,25 @@ import io.waystation.spi.transport.NodeTransport;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
-/** This node's notifiers, one for each type of receiver. Thread-safe. */
+/**
+ * This node's notifiers, one for each type of receiver and for each role's webhook. Thread-safe.
+ */
 public final class Notifiers implements NodeAlarmSource, AutoCloseable {
     private final List<Notifier> all;
+
+    /** A notifier stays after its role's webhook is removed, to empty its outbox. */
+    private final Map<String, Notifier> byRole = new ConcurrentHashMap<>();
+
+    private final Function<AlarmReceiver.Type, Notifier> factory;
+    private final KeyValueCache settings;
     private final HandlingStore handling;
 
     /**
@@ -39,32 +54,47 @@ public final class Notifiers implements NodeAlarmSource, AutoCloseable {
                                 .filter(node -> !node.equals(transport.self()))
                                 .map(NodeId::value)
                                 .toList();
-        all =
-                AlarmReceiver.TYPES.stream()
-                        .map(
-                                type ->
-                                        new Notifier(
-                                                installation::origin,
-                                                type.name(),
-                                                () -> type.in(settings.view()),
-                                                isSender,
-                                                new OutboxCopies(
-                                                        type.name(), directory, calls, peers)))
-                        .toList();
+        this.settings = settings;
+        factory =
+                type ->
+                        new Notifier(
+                                installation::origin,
+                                type.name(),
+                                () -> type.in(settings.view()),
+                                isSender,
+                                new OutboxCopies(type.name(), directory, calls, peers));
+        all = AlarmReceiver.TYPES.stream().map(factory).toList();
     }
 
-    /** Records the result of an alarm check, and starts sending. Does not block. */
+    /** Records the result of an alarm check, and starts sending. Does not wait for a receiver. */
     public void update(AlarmBoard board) {
-        all.forEach(notifier -> notifier.update(board, handling.current()));
+        AlarmHandling current = handling.current();
+        all.forEach(notifier -> notifier.update(board, current, _ -> true));
+        KeyValues stored = settings.view().stored();
+        for (String role : TeamWebHook.rolesIn(stored)) {
+            byRole.computeIfAbsent(role, _ -> factory.apply(TeamWebHook.type(role)));
+        }
+        byRole.forEach(
+                (name, notifier) -> {
+                    Optional<LimitedRole> role = LimitedRole.find(stored, name);
+                    notifier.update(
+                            board,
+                            current,
+                            resource -> role.isPresent() && role.get().covers(resource));
+                });
+    }
+
+    private Stream<Notifier> notifiers() {
+        return Stream.concat(all.stream(), byRole.values().stream());
     }
 
     @Override
     public List<ReplicaAlarm> alarms() {
-        return all.stream().flatMap(notifier -> notifier.alarms().stream()).toList();
+        return notifiers().flatMap(notifier -> notifier.alarms().stream()).toList();
     }
 
     @Override
     public void close() {
-        all.forEach(Notifier::close);
+        notifiers().forEach(Notifier::close);
     }
 }

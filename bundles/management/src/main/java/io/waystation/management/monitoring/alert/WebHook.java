@@ -57,13 +57,28 @@ record WebHook(URI uri, WebHookFormat format, String secret, Outbound outbound)
         if (address.isEmpty()) {
             return Optional.empty();
         }
-        URI uri = ServerAddress.of(address, SCHEMES);
-        String name = Setting.WEB_HOOK_FORMAT.in(settings);
-        WebHookFormat format =
-                name.isEmpty() ? WebHookFormat.ofHost(uri.getHost()) : WebHookFormat.named(name);
         return Optional.of(
-                new WebHook(
-                        uri, format, Setting.WEB_HOOK_SECRET.in(settings), Outbound.in(settings)));
+                at(
+                        address,
+                        Setting.WEB_HOOK_FORMAT.in(settings),
+                        Setting.WEB_HOOK_SECRET.in(settings),
+                        settings));
+    }
+
+    /**
+     * Returns a webhook that is reached through the cluster's outbound settings.
+     *
+     * @param format the name of a format; empty to choose it by the host
+     */
+    static AlarmReceiver at(String address, String format, String secret, KeyValues settings) {
+        URI uri = ServerAddress.of(address, SCHEMES);
+        return new WebHook(
+                uri,
+                format.isEmpty()
+                        ? WebHookFormat.ofHost(uri.getHost())
+                        : WebHookFormat.named(format),
+                secret,
+                Outbound.in(settings));
     }
 
     /** Any part of a webhook's URL may be a token, so the whole URL is encrypted. */

@@ -11,6 +11,7 @@ import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Sampled lag and rates of consumer groups and topics. Only the sampler's thread updates it. */
 public final class TrafficSamples {
@@ -20,6 +21,7 @@ public final class TrafficSamples {
     private final LoadTable groups = new LoadTable(GROUPS_MAX, Load::messages);
     private final LoadTable topics = new LoadTable(TOPICS_MAX, Load::perSecond);
     private final JmsSamples jms = new JmsSamples(InstantSource.system());
+    private volatile Optional<List<ConsumerHealth>> consumers = Optional.empty();
     private int groupCount;
 
     /**
@@ -56,6 +58,14 @@ public final class TrafficSamples {
         topics.poll(
                 cluster.topics().stream().map(Topic::name).filter(Topic::isUserTopic).toList(),
                 cluster::topicLoads);
+    }
+
+    public void updateConsumers(List<ConsumerHealth> latest) {
+        consumers = Optional.of(latest);
+    }
+
+    Optional<List<ConsumerHealth>> consumers() {
+        return consumers;
     }
 
     public JmsSamples jms() {

@@ -7,6 +7,7 @@ import io.waystation.management.Endpoint;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Rejection;
+import io.waystation.management.cluster.event.Events;
 import io.waystation.management.recovery.backup.Backups;
 import io.waystation.management.recovery.backup.repository.AvailableBackup;
 import io.waystation.management.recovery.backup.repository.BackupCatalog;
@@ -20,6 +21,7 @@ import java.time.Instant;
 public final class Restores {
     private final ActionContext context;
     private final RestoreAgent agent;
+    private final Events events;
     private final RestoreParts node;
 
     /**
@@ -34,7 +36,8 @@ public final class Restores {
     public record Request(
             @Nullable BackupTarget target, String backup, long untilMs, boolean keepAccounts) {}
 
-    public Restores(ActionContext context, RestoreAgent agent) {
+    public Restores(ActionContext context, RestoreAgent agent, Events events) {
+        this.events = events;
         this.context = context;
         this.agent = agent;
         node = agent.node();
@@ -123,6 +126,7 @@ public final class Restores {
                             && !node.clusterName().equals(confirmation)) {
                         throw Rejection.CONFIRMATION_REQUIRED.exception(preview.confirmation());
                     }
+                    events.keepMasterChanges();
                     agent.start(plan, context.user(), context.address());
                     return preview;
                 });

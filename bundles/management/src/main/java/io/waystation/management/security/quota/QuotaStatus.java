@@ -1,11 +1,13 @@
 package io.waystation.management.security.quota;
 
+import io.waystation.management.Resource;
 import io.waystation.management.core.connect.Replica;
 import io.waystation.management.core.connect.ReplicaFacts;
 import io.waystation.spi.status.RateLimitCounts;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * A quota, with what its rate limit has done since each node started. The counts cover the replicas
@@ -59,5 +61,24 @@ public record QuotaStatus(
 
     public Quota quota() {
         return new Quota(kind, name, topic, messagesPerSecond, backlogMessages, delaySeconds);
+    }
+
+    QuotaStatus restrictedTo(Predicate<Resource> isPermitted) {
+        boolean isVisible =
+                name.equals("*")
+                        || isPermitted.test(
+                                kind == Quota.Kind.CONSUME
+                                        ? Resource.group(name)
+                                        : Resource.CLUSTER);
+        return new QuotaStatus(
+                kind,
+                isVisible ? name : "",
+                topic,
+                messagesPerSecond,
+                backlogMessages,
+                delaySeconds,
+                state,
+                delayed,
+                refused);
     }
 }

@@ -8,7 +8,9 @@ import io.waystation.management.Default;
 import io.waystation.management.Endpoint;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.Resource;
 import io.waystation.management.Role;
+import io.waystation.management.core.connect.ClusterStatus;
 import io.waystation.management.core.connect.GroupReader;
 import io.waystation.management.core.connect.ReplicaFacts;
 import io.waystation.management.core.state.KeyValueCache;
@@ -18,6 +20,7 @@ import io.waystation.spi.cluster.FeatureLevel;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Manages the quotas on behalf of one operator. A change takes effect on every connected node
@@ -60,6 +63,42 @@ public final class Quotas {
                             quotas.isEmpty() ? List.of() : reports();
                     return quotas.stream().map(quota -> QuotaStatus.of(quota, reports)).toList();
                 });
+    }
+
+    /**
+     * Returns the rate limits that apply to a topic's or a consumer group's clients. The names of
+     * other clients are empty for a user who is limited to names.
+     */
+    public List<QuotaStatus> of(Resource owner) {
+        Predicate<Resource> isPermitted = context.permitted(ClusterStatus.SEE_CLUSTER);
+        return context.on(owner)
+                .read(
+                        ClusterStatus.SEE_CLUSTER,
+                        () -> {
+                            List<Quota> quotas =
+                                    StoredQuotas.read(
+                                                    shared.current()
+                                                            .withPrefix(StoredQuotas.PREFIX))
+                                            .stream()
+                                            .filter(quota -> limits(quota, owner))
+                                            .toList();
+                            Collection<List<ReplicaFacts>> reports =
+                                    quotas.isEmpty() ? List.of() : reports();
+                            return quotas.stream()
+                                    .map(
+                                            quota ->
+                                                    QuotaStatus.of(quota, reports)
+                                                            .restrictedTo(isPermitted))
+                                    .toList();
+                        });
+    }
+
+    private static boolean limits(Quota quota, Resource owner) {
+        return quota.messagesPerSecond() > 0
+                && (owner.kind() == Resource.Kind.GROUP
+                        ? quota.kind() == Kind.CONSUME && quota.name().equals(owner.name())
+                        : quota.topic().equals(owner.name())
+                                || (quota.kind() == Kind.SEND && quota.topic().equals("*")));
     }
 
     /** Returns the quotas without asking the brokers for their state. */

@@ -576,6 +576,7 @@
 - name: TOPIC_QUOTA_REACHED
   severity: warning
   scope: replica
+  owner: topic
   condition: a topic has reached its storage quota
   en:
     title: Storage quota reached
@@ -585,13 +586,14 @@
     title: 已达到存储配额
     message: 主题 {subject} 在 {of} 上已达到存储配额
     remedy: 请消费或清除该主题，或提高其配额。
-  page: broker-groups/storage
+  page: topics/details?name={subject}
   manual: tasks/storage.md#alarms
   ownKind: true
 
 - name: TOPIC_QUOTA_NEAR
   severity: warning
   scope: replica
+  owner: topic
   condition: a topic uses 80 % of its quota; checked every 10 s
   en:
     title: Storage quota nearly reached
@@ -601,13 +603,14 @@
     title: 即将达到存储配额
     message: 主题 {subject} 在 {of} 上已使用存储配额的 {value} %
     remedy: 请消费或清除该主题，或提高其配额。
-  page: broker-groups/storage
+  page: topics/details?name={subject}
   manual: tasks/storage.md#alarms
   ownKind: true
 
 - name: UNREAD_DELETED
   severity: warning
   scope: replica
+  owner: reader
   condition: unread messages were deleted; clears after an hour
   en:
     title: Unread messages deleted
@@ -624,6 +627,7 @@
 - name: UNREAD_EXPIRING
   severity: warning
   scope: replica
+  owner: reader
   condition: unread messages are within the last tenth of the age or size limit; checked once a minute
   en:
     title: Unread messages expire soon
@@ -794,6 +798,7 @@
 - name: UNREAD_HIDDEN
   severity: warning
   scope: replica
+  owner: topic
   condition: a topic's read queues or permission hide unread messages from consumers
   en:
     title: Unread messages hidden
@@ -801,7 +806,7 @@
   zh:
     title: 未消费的消息不可见
     remedy: 请恢复该主题的读队列数或读权限。
-  page: topics
+  page: topics/details?name={subject}
   manual: tasks/topics.md#hidden-messages
 
 - name: SET_ASIDE
@@ -966,6 +971,7 @@
 - name: PROPERTY_IGNORED
   severity: info
   scope: replica
+  owner: application
   revision: 1
   condition: within the last hour, a client sent a property that another broker acts on, but that has no effect here
   en:
@@ -979,6 +985,7 @@
 - name: JMS_EXPIRY_QUEUE_FULL
   severity: warning
   scope: replica
+  owner: destination
   condition: a full expiry queue discarded a message within the last 10 minutes
   en:
     title: JMS expiry queue full
@@ -992,6 +999,7 @@
 - name: JMS_MESSAGES_DROPPED
   severity: warning
   scope: replica
+  owner: destination
   condition: within the last 10 minutes, a policy dropped messages of a slow subscriber or disconnected it
   en:
     title: JMS subscriber lost messages
@@ -1005,6 +1013,7 @@
 - name: JMS_SLOW_SUBSCRIBER
   severity: warning
   scope: replica
+  owner: destination
   condition: a subscription has used 80% of its quota
   en:
     title: Slow JMS subscriber
@@ -1018,6 +1027,7 @@
 - name: JMS_SUBSCRIPTION_EXPIRED
   severity: warning
   scope: replica
+  owner: destination
   condition: within the last 10 minutes, an offline subscription was deleted
   en:
     title: JMS subscription expired

@@ -104,7 +104,7 @@ final class NotifierTest {
         void check(int times, Map<Cause, Long> found) throws InterruptedException {
             for (int i = 0; i < times; i++) {
                 board.update(++checks, found);
-                notifier.update(board, handling);
+                notifier.update(board, handling, _ -> true);
                 assertTrue(notifier.awaitIdle(TIMEOUT));
             }
         }

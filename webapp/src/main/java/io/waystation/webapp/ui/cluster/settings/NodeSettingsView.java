@@ -2,26 +2,19 @@ package io.waystation.webapp.ui.cluster.settings;
 
 import com.vaadin.flow.component.button.Button;
 import com.vaadin.flow.component.button.ButtonVariant;
-import com.vaadin.flow.component.html.Paragraph;
-import com.vaadin.flow.component.textfield.Autocomplete;
-import com.vaadin.flow.component.textfield.PasswordField;
-import com.vaadin.flow.component.textfield.TextField;
 import com.vaadin.flow.router.BeforeEnterEvent;
 import com.vaadin.flow.router.Route;
 
 import io.waystation.management.ManagementException;
-import io.waystation.management.cluster.settings.Declaration;
 import io.waystation.management.cluster.settings.NodeSettings;
 import io.waystation.management.cluster.settings.NodeSettingsReport;
 import io.waystation.management.cluster.settings.NodeSettingsReport.NodeStatus;
 import io.waystation.management.cluster.settings.SettingState;
-import io.waystation.management.cluster.settings.SettingsPlan;
 import io.waystation.management.lifecycle.upgrade.NodeRelease.Phase;
 import io.waystation.management.lifecycle.upgrade.RollingPlan;
 import io.waystation.management.lifecycle.upgrade.RollingUpgrades;
 import io.waystation.management.service.Operator;
 import io.waystation.spi.text.Text;
-import io.waystation.webapp.ui.Form;
 import io.waystation.webapp.ui.Links;
 import io.waystation.webapp.ui.LiveView;
 import io.waystation.webapp.ui.MainLayout;
@@ -32,7 +25,6 @@ import io.waystation.webapp.ui.lifecycle.upgrade.RollingPanel;
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
-import java.util.Map;
 
 /** Shows and changes the settings of one node or of all, and restarts the nodes to apply them. */
 @Route(value = Links.NODE_SETTINGS, layout = MainLayout.class)
@@ -54,7 +46,11 @@ public final class NodeSettingsView extends LiveView<NodeSettingsView.Data> {
     public NodeSettingsView() {
         super("configuration.nodes");
         addToBar(node);
-        action(NodeSettings.CHANGE_NODE_SETTINGS, "plugin-setting", () -> editPlugin("plugin."));
+        NodeSettingDialogs dialogs = new NodeSettingDialogs(this, grid, node);
+        action(
+                NodeSettings.CHANGE_NODE_SETTINGS,
+                "plugin-setting",
+                () -> dialogs.editPlugin("plugin."));
         apply = action(RollingUpgrades.APPLY_NODE_SETTINGS, "apply-settings", this::confirmRestart);
         apply.addThemeVariants(ButtonVariant.LUMO_PRIMARY);
         new RowActions<SettingState>(this)
@@ -62,7 +58,7 @@ public final class NodeSettingsView extends LiveView<NodeSettingsView.Data> {
                         NodeSettings.CHANGE_NODE_SETTINGS,
                         "change",
                         SettingsGrid::isEditable,
-                        this::edit)
+                        RetentionLimitsPanel.unlessRetention(dialogs::edit))
                 .appendTo(grid, grid.rows());
         add(notes, grid);
     }
@@ -78,7 +74,11 @@ public final class NodeSettingsView extends LiveView<NodeSettingsView.Data> {
         List<String> nodes = operator.feature(NodeSettings.class).nodes();
         NodeSettingsReport report = operator.feature(NodeSettings.class).read(node.selection());
         try {
-            return new Data(nodes, report, operator.feature(RollingUpgrades.class).settingsStatus(), Text.EMPTY);
+            return new Data(
+                    nodes,
+                    report,
+                    operator.feature(RollingUpgrades.class).settingsStatus(),
+                    Text.EMPTY);
         } catch (ManagementException e) {
             return new Data(nodes, report, null, e.text());
         }
@@ -119,63 +119,6 @@ public final class NodeSettingsView extends LiveView<NodeSettingsView.Data> {
                     getTranslation("option.restartDue", status.node()),
                     Text.join(", ", status.pending()));
         }
-    }
-
-    private void edit(SettingState row) {
-        if (row.declaration().section().equals(Declaration.PLUGINS)) {
-            editPlugin(row.declaration().key());
-        } else {
-            new SettingsForm(this, node.text(), row, false)
-                    .open(grid.sectionOf(row), this::preview);
-        }
-    }
-
-    private void editPlugin(String initialKey) {
-        TextField key = new TextField(getTranslation("configuration.key"));
-        key.setId("key");
-        key.setValue(initialKey);
-        PasswordField value = new PasswordField(getTranslation("configuration.value"));
-        value.setId("value");
-        value.setAutocomplete(Autocomplete.NEW_PASSWORD);
-        new Form(this, getTranslation("button.plugin-setting") + " – " + node.text())
-                .wide()
-                .with(new Paragraph(getTranslation("option.pluginHelp")), key, value)
-                .require(key)
-                .open(
-                        "button.preview",
-                        () -> preview(Map.of(key.getValue().strip(), value.getValue())));
-    }
-
-    private void preview(Map<String, String> changes) {
-        List<String> nodes = node.selection();
-        SettingsPlan plan = operator().feature(NodeSettings.class).preview(nodes, changes);
-        ChangePreview.of(
-                        this,
-                        "rolling.node",
-                        plan.changes().stream().map(this::row).toList(),
-                        plan.effects())
-                .with(new Paragraph(getTranslation("option.afterRestart")))
-                .open(
-                        "button.save",
-                        () -> {
-                            SettingsPlan unused = operator().feature(NodeSettings.class).save(nodes, changes);
-                        });
-    }
-
-    private ChangePreview.Row row(SettingsPlan.Difference change) {
-        return grid.rows()
-                .find(change.key())
-                .map(SettingState::declaration)
-                .map(
-                        setting ->
-                                new ChangePreview.Row(
-                                        change.node(),
-                                        SettingTexts.label(setting),
-                                        setting.readable(change.before()),
-                                        setting.readable(change.after())))
-                .orElse(
-                        new ChangePreview.Row(
-                                change.node(), change.key(), change.before(), change.after()));
     }
 
     private void confirmRestart() {

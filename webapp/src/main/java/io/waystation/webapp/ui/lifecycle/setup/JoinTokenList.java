@@ -43,6 +43,7 @@ final class JoinTokenList extends Div {
 
     private void revoke(Summary token) {
         view.confirm(
+                "revoke-token",
                 getTranslation("joinTokens.revoke", token.id()),
                 getTranslation("joinTokens.revokeHelp"),
                 () -> {

@@ -1,6 +1,5 @@
 package io.waystation.webapp.ui.lifecycle.setup;
 
-import io.waystation.management.lifecycle.setup.NodeSetup;
 import com.vaadin.flow.component.Key;
 import com.vaadin.flow.component.Text;
 import com.vaadin.flow.component.button.Button;
@@ -17,6 +16,7 @@ import com.vaadin.flow.router.Route;
 import com.vaadin.flow.router.RouterLink;
 
 import io.waystation.management.ManagementException;
+import io.waystation.management.lifecycle.setup.NodeSetup;
 import io.waystation.management.service.Management;
 import io.waystation.webapp.ui.CurrentUser;
 import io.waystation.webapp.ui.ErrorMessages;
@@ -56,7 +56,21 @@ public final class SetupView extends VerticalLayout
                 new Paragraph(new Text(getTranslation("setup.joinHelp") + " "), join);
         joinInstead.setVisible(management.isStandalone());
         code.setId("code");
-        code.setHelperText(getTranslation("setup.help"));
+        code.setHelperText(getTranslation("setup.help", SetupCommand.of(management)));
+        // A link passes the code in its fragment, which reaches no log or proxy.
+        getElement()
+                .executeJs(
+                        "const code = location.hash.slice(1); if (code)"
+                            + " history.replaceState(history.state, '', location.pathname); return"
+                            + " code")
+                .then(
+                        String.class,
+                        linked -> {
+                            if (!linked.isEmpty()) {
+                                code.setValue(linked);
+                                password.focus();
+                            }
+                        });
         code.setAutofocus(true);
         name.setId("name");
         name.setValue("admin");

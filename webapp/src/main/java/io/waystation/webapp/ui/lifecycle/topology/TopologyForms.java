@@ -23,6 +23,7 @@ import io.waystation.webapp.ui.PlanForm;
 import io.waystation.webapp.ui.lifecycle.setup.JoinTokenPanel;
 
 import java.util.List;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /**
@@ -30,6 +31,8 @@ import java.util.function.Supplier;
  * lock.
  */
 public final class TopologyForms {
+    private static final Set<String> IRREVERSIBLE = Set.of("delete-broker-group", "decommission");
+
     private final ConsoleView view;
     private final GroupLifecycle groups;
     private final NodeLifecycle nodes;
@@ -145,6 +148,7 @@ public final class TopologyForms {
     public void replace(String node) {
         NodeReplacement replacement = view.operator().feature(NodeReplacement.class);
         new PlanForm(view, "replace-node", subject("nodes.node", node))
+                .destructive()
                 .open(
                         () ->
                                 new PlanForm.Request<>(
@@ -173,7 +177,8 @@ public final class TopologyForms {
             String action,
             List<Component> fields,
             Supplier<PlanForm.Request<TopologyPlan>> request) {
-        new PlanForm(view, action, fields.toArray(Component[]::new))
+        PlanForm form = new PlanForm(view, action, fields.toArray(Component[]::new));
+        (IRREVERSIBLE.contains(action) ? form.destructive() : form)
                 .open(request, _ -> view.showInfo(view.getTranslation("topology.done." + action)));
     }
 

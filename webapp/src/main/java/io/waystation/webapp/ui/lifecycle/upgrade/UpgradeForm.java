@@ -46,6 +46,7 @@ final class UpgradeForm {
                 };
         new Form(view, view.getTranslation("button.finalize-upgrade"))
                 .with(preview, retired)
+                .destructive()
                 .open("button.finalize-upgrade", submit);
     }
 }

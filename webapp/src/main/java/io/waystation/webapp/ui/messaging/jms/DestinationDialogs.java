@@ -14,6 +14,7 @@ import io.waystation.management.messaging.jms.LinkAccess;
 import io.waystation.management.messaging.undelete.DeletedObject;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.Form;
+import io.waystation.webapp.ui.Links;
 import io.waystation.webapp.ui.messaging.undelete.DeletedDialog;
 
 import java.util.HashMap;
@@ -34,7 +35,10 @@ record DestinationDialogs(ConsoleView view) {
                 .with(name)
                 .open(
                         "button.save",
-                        () -> view.operator().feature(JmsManagement.class).put(kind, name.getValue().strip(), Map.of()));
+                        () ->
+                                view.operator()
+                                        .feature(JmsManagement.class)
+                                        .put(kind, name.getValue().strip(), Map.of()));
     }
 
     /** Edits the settings of the destination itself. An empty field leaves one to the policies. */
@@ -42,7 +46,9 @@ record DestinationDialogs(ConsoleView view) {
         Form form = new Form(view, destination.name());
         Map<String, Supplier<Object>> values = new HashMap<>();
         for (EffectiveSetting setting :
-                view.operator().feature(JmsManagement.class).settings(destination.kind(), destination.name())) {
+                view.operator()
+                        .feature(JmsManagement.class)
+                        .settings(destination.kind(), destination.name())) {
             if (JmsDestination.NUMERIC_SETTINGS.contains(setting.setting())) {
                 TextField field = ownSetting(setting);
                 form.with(field)
@@ -130,23 +136,29 @@ record DestinationDialogs(ConsoleView view) {
     }
 
     void browse(JmsDestination queue) {
-        new QueueBrowser(view, queue.name()).open();
+        Links.open(Links.messages(Links.jmsQueue(queue.name())));
     }
 
     void purge(JmsDestination destination) {
         transfer(
+                new Form(view, destination.name()).destructive(),
                 "button.jms-purge",
                 destination,
                 (jms, selector) -> jms.purge(destination.kind(), destination.name(), selector));
     }
 
     void retry(JmsDestination queue) {
-        transfer("button.jms-retry", queue, (jms, selector) -> jms.retry(queue.name(), selector));
+        transfer(
+                new Form(view, queue.name()),
+                "button.jms-retry",
+                queue,
+                (jms, selector) -> jms.retry(queue.name(), selector));
     }
 
     void move(JmsDestination queue) {
         TextField target = Inputs.text(view, "target");
         transfer(
+                new Form(view, queue.name()),
                 "button.jms-move",
                 queue,
                 (jms, selector) -> jms.move(queue.name(), target.getValue().strip(), selector),
@@ -154,6 +166,7 @@ record DestinationDialogs(ConsoleView view) {
     }
 
     private void transfer(
+            Form form,
             String buttonKey,
             JmsDestination source,
             ToLongBiFunction<JmsManagement, String> work,
@@ -164,8 +177,7 @@ record DestinationDialogs(ConsoleView view) {
         JmsManagement jms = view.operator().feature(JmsManagement.class);
         AtomicLong count = new AtomicLong();
         Runnable report = () -> view.showInfo(view.getTranslation("jms.transferred", count.get()));
-        new Form(view, source.name())
-                .with(more)
+        form.with(more)
                 .with(selector)
                 .open(
                         buttonKey,
@@ -177,6 +189,7 @@ record DestinationDialogs(ConsoleView view) {
 
     void delete(JmsDestination destination, Runnable then) {
         view.confirm(
+                "jms-delete",
                 view.getTranslation("jms.delete", destination.name()),
                 DeletedDialog.withUndoNotice(
                         view,
@@ -185,7 +198,9 @@ record DestinationDialogs(ConsoleView view) {
                                 : DeletedObject.Kind.JMS_TOPIC,
                         view.getTranslation("jms.deleteHelp", destination.depth())),
                 () -> {
-                    view.operator().feature(JmsManagement.class).delete(destination.kind(), destination.name());
+                    view.operator()
+                            .feature(JmsManagement.class)
+                            .delete(destination.kind(), destination.name());
                     then.run();
                 });
     }

@@ -1,8 +1,10 @@
 package io.waystation.webapp.ui.messaging.jms;
 
+import com.vaadin.flow.component.button.Button;
 import com.vaadin.flow.component.html.Span;
 
 import io.waystation.management.Action;
+import io.waystation.management.Resource;
 import io.waystation.management.messaging.Messages;
 import io.waystation.management.messaging.jms.DestinationKind;
 import io.waystation.management.messaging.jms.EffectiveSetting;
@@ -10,6 +12,8 @@ import io.waystation.management.messaging.jms.JmsConsumer;
 import io.waystation.management.messaging.jms.JmsDestination;
 import io.waystation.management.messaging.jms.JmsManagement;
 import io.waystation.management.messaging.jms.JmsSubscription;
+import io.waystation.management.monitoring.alert.Alarms;
+import io.waystation.management.monitoring.alert.ClusterAlarm;
 import io.waystation.management.monitoring.metrics.Measure;
 import io.waystation.management.service.Operator;
 import io.waystation.webapp.ui.DetailView;
@@ -18,18 +22,22 @@ import io.waystation.webapp.ui.Formats;
 import io.waystation.webapp.ui.Links;
 import io.waystation.webapp.ui.Panel;
 import io.waystation.webapp.ui.chart.Charts;
+import io.waystation.webapp.ui.monitoring.AlarmList;
 
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** One JMS destination: its figures, charts, consumers, subscriptions and effective settings. */
 public abstract class DestinationView extends DetailView<DestinationView.Data> {
 
     private static final long serialVersionUID = 1;
-    private static final int ROWS_UNSCROLLED_MAX = 6;
 
     record Data(
             JmsDestination destination,
+            List<ClusterAlarm> alarms,
             JmsConsumer.Listing consumers,
             List<JmsSubscription> subscriptions,
             List<EffectiveSetting> settings,
@@ -43,6 +51,8 @@ public abstract class DestinationView extends DetailView<DestinationView.Data> {
     private final Span consumerCount = figures.figure("consumer-count", "jms.consumers");
     private final Span deadLettered = figures.figure("dead-lettered", "jms.deadLettered");
     private final Span expired = figures.figure("expired", "jms.expired");
+    private final AlarmList alarms;
+    private final Span full = new Span(getTranslation("jms.full"));
     private final Span summary = new Span();
     private final Span losses = new Span();
     private final Span omitted = new Span();
@@ -52,12 +62,19 @@ public abstract class DestinationView extends DetailView<DestinationView.Data> {
     private final transient SubscriptionTable subscriptions;
     private final transient SettingTable settings;
 
+    /** The buttons that apply only in some states, if the user may use them. */
+    private final transient Map<Button, Predicate<JmsDestination>> buttons = new HashMap<>();
+
     @SuppressWarnings("this-escape")
     DestinationView(String titleKey) {
         super(titleKey);
         consumers = new ConsumerTable(this, kind());
         subscriptions = new SubscriptionTable(this);
         settings = new SettingTable(this);
+        alarms = new AlarmList(this);
+        full.setId("refusals");
+        full.addClassName("problem");
+        full.setVisible(false);
         addToBar(charts.periodSelector(this));
         configureActions();
         charts.addClassName("jms-charts");
@@ -67,6 +84,8 @@ public abstract class DestinationView extends DetailView<DestinationView.Data> {
         omitted.addClassName("label");
         settings.grid.setAllRowsVisible(true);
         add(
+                alarms,
+                full,
                 figures,
                 summary,
                 losses,
@@ -90,8 +109,17 @@ public abstract class DestinationView extends DetailView<DestinationView.Data> {
         if (kind() == DestinationKind.QUEUE) {
             offer(Messages.SEE_MESSAGES, "jms-browse", dialogs::browse);
             offer(JmsManagement.MOVE_JMS_MESSAGES.revealingBodies(), "jms-move", dialogs::move);
-            offer(JmsManagement.MOVE_JMS_MESSAGES, "jms-retry", dialogs::retry);
+            offer(
+                    JmsManagement.MOVE_JMS_MESSAGES,
+                    "jms-retry",
+                    JmsDestination::holdsDeadLetters,
+                    dialogs::retry);
         }
+        offer(
+                Messages.SEE_MESSAGES,
+                "dead-letters",
+                current -> current.deadLettered() > 0,
+                _ -> Links.open(Links.messages(Links.jmsDeadLetters(kind(), name()))));
         offer(JmsManagement.PUT_JMS_DESTINATION, "jms-edit", dialogs::edit);
         offer(JmsManagement.PURGE_JMS_MESSAGES, "jms-purge", dialogs::purge);
         offer(
@@ -100,8 +128,33 @@ public abstract class DestinationView extends DetailView<DestinationView.Data> {
                 current -> dialogs.delete(current, () -> Links.open("jms")));
     }
 
-    private void offer(Action action, String id, Consumer<JmsDestination> work) {
-        action(action, id, () -> work.accept(operator().feature(JmsManagement.class).destination(kind(), name())));
+    private void offer(
+            Action action,
+            String id,
+            Predicate<JmsDestination> applies,
+            Consumer<JmsDestination> work) {
+        Button button = offer(action, id, work);
+        if (button.isVisible()) {
+            buttons.put(button, applies);
+        }
+    }
+
+    private Button offer(Action action, String id, Consumer<JmsDestination> work) {
+        return action(
+                action,
+                id,
+                () ->
+                        work.accept(
+                                operator()
+                                        .feature(JmsManagement.class)
+                                        .destination(kind(), name())));
+    }
+
+    /** The limits of a topic apply to each subscription, whose alarms report them. */
+    private static boolean isFull(JmsDestination queue) {
+        return queue.kind() == DestinationKind.QUEUE
+                && ((queue.messagesMax() > 0 && queue.depth() >= queue.messagesMax())
+                        || (queue.bytesMax() > 0 && queue.bytes() >= queue.bytesMax()));
     }
 
     @Override
@@ -109,6 +162,7 @@ public abstract class DestinationView extends DetailView<DestinationView.Data> {
         JmsManagement jms = operator.feature(JmsManagement.class);
         return new Data(
                 jms.destination(kind(), name()),
+                operator.feature(Alarms.class).summaryOf(Resource.destination(name())),
                 jms.consumers(kind(), name()),
                 kind() == DestinationKind.TOPIC ? jms.subscriptions(name()) : List.of(),
                 jms.settings(kind(), name()),
@@ -118,6 +172,9 @@ public abstract class DestinationView extends DetailView<DestinationView.Data> {
     @Override
     public final void show(Data data) {
         JmsDestination destination = data.destination;
+        alarms.show(data.alarms);
+        full.setVisible(isFull(destination));
+        buttons.forEach((button, applies) -> button.setVisible(applies.test(destination)));
         depth.setText(Formats.number(destination.depth()));
         oldest.setText(Formats.duration(destination.oldestAgeMs()));
         enqueued.setText(Formats.rate(destination.enqueuedPerSecond()));
@@ -137,17 +194,11 @@ public abstract class DestinationView extends DetailView<DestinationView.Data> {
         losses.setVisible(destination.dropped() > 0 || destination.evicted() > 0);
         charts.showExactly(data.charts, destination.subject());
         List<JmsConsumer> listed = data.consumers.consumers();
-        show(consumers, listed);
+        consumers.grid.show(consumers.rows, listed);
         omitted.setText(
                 getTranslation("jms.consumersOmitted", listed.size(), data.consumers.total()));
         omitted.setVisible(listed.size() < data.consumers.total());
-        show(subscriptions, data.subscriptions);
+        subscriptions.grid.show(subscriptions.rows, data.subscriptions);
         settings.rows.show(data.settings);
-    }
-
-    /** Shows a short list at its own height, and scrolls a longer one. */
-    private static <T> void show(JmsTable<T> table, List<T> rows) {
-        table.grid.setAllRowsVisible(rows.size() <= ROWS_UNSCROLLED_MAX);
-        table.rows.show(rows);
     }
 }

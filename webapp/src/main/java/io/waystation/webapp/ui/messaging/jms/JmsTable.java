@@ -28,8 +28,9 @@ abstract class JmsTable<T> {
     }
 
     /** Asks for confirmation, then makes a change and refreshes the view. */
-    final void confirm(String question, String consequence, Runnable change) {
+    final void confirm(String action, String question, String consequence, Runnable change) {
         view.confirm(
+                action,
                 question,
                 consequence,
                 () -> {

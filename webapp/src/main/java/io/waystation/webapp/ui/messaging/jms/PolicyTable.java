@@ -68,6 +68,7 @@ final class PolicyTable extends JmsTable<JmsPolicy> {
 
     private void delete(JmsPolicy policy) {
         confirm(
+                "jms-delete",
                 view.getTranslation("jms.delete", title(policy)),
                 view.getTranslation("jms.deletePolicyHelp"),
                 () -> view.operator().feature(JmsPolicies.class).delete(policy.pattern()));

@@ -32,6 +32,7 @@ final class SubscriptionTable extends JmsTable<JmsSubscription> {
 
     private void unsubscribe(JmsSubscription subscription) {
         confirm(
+                "jms-unsubscribe",
                 view.getTranslation("jms.delete", subscription.name()),
                 DeletedDialog.withUndoNotice(
                         view,

@@ -28,9 +28,13 @@ final class TransactionTable extends JmsTable<JmsTransaction> {
                     branch -> branch.state().equals("PREPARED") == needsPrepared,
                     branch ->
                             confirm(
+                                    id,
                                     view.getTranslation("button." + id),
                                     view.getTranslation("jms.resolveHelp"),
-                                    () -> view.operator().feature(JmsManagement.class).resolve(branch.xid(), decision)));
+                                    () ->
+                                            view.operator()
+                                                    .feature(JmsManagement.class)
+                                                    .resolve(branch.xid(), decision)));
         }
         actions.appendTo(grid, rows);
     }

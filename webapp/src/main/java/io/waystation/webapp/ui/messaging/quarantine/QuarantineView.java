@@ -146,6 +146,7 @@ public final class QuarantineView extends ConsoleView {
 
     private void remove(QuarantinedTail tail) {
         confirm(
+                "remove-tail",
                 getTranslation("quarantine.remove", tail.group()),
                 tail.messages() < 0
                         ? getTranslation("quarantine.removeUnknownHelp")

@@ -99,6 +99,7 @@ public final class DeletedDialog {
             effect.add(view.getTranslation("undelete.link", deleted.rocketmqTopic()));
         }
         view.confirm(
+                "undelete",
                 view.getTranslation("undelete.confirm", deleted.name()),
                 effect.toString(),
                 () -> undelete(deleted));
@@ -126,7 +127,13 @@ public final class DeletedDialog {
     private void refresh() {
         rows.show(
                 kinds.stream()
-                        .flatMap(kind -> view.operator().feature(DeletedObjects.class).list(kind).stream())
+                        .flatMap(
+                                kind ->
+                                        view
+                                                .operator()
+                                                .feature(DeletedObjects.class)
+                                                .list(kind)
+                                                .stream())
                         .toList());
     }
 }

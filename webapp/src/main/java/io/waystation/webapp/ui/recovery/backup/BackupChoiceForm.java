@@ -85,6 +85,7 @@ final class BackupChoiceForm {
                         until)
                 .require(topic)
                 .require(name)
+                .destructive()
                 .open(
                         "button.restore-backup",
                         () -> restoreTopic(topic.getValue().strip(), name.getValue().strip()));

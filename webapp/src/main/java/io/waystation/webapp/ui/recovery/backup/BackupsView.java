@@ -59,6 +59,7 @@ public final class BackupsView extends LiveView<BackupsView.Snapshot> {
 
     private void unschedule() {
         confirm(
+                "remove",
                 getTranslation("schedule.remove"),
                 getTranslation("schedule.remove.consequence"),
                 () -> {
@@ -114,13 +115,17 @@ public final class BackupsView extends LiveView<BackupsView.Snapshot> {
                 .with(directory)
                 .open(
                         "button.check-backup",
-                        () -> operator().feature(Backups.class).check(directory.getValue().strip()));
+                        () ->
+                                operator()
+                                        .feature(Backups.class)
+                                        .check(directory.getValue().strip()));
     }
 
     @Override
     public Snapshot fetch(Operator operator) {
         return new Snapshot(
-                operator.feature(ClusterBackups.class).status(), operator.feature(ClusterBackups.class).history());
+                operator.feature(ClusterBackups.class).status(),
+                operator.feature(ClusterBackups.class).history());
     }
 
     @Override

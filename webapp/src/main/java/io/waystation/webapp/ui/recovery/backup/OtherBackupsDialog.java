@@ -46,6 +46,7 @@ final class OtherBackupsDialog {
 
     private void confirmDeletion(StoredSeries series) {
         view.confirm(
+                "delete-series",
                 view.getTranslation("otherBackups.delete", series.name()),
                 view.getTranslation("otherBackups.delete.consequence"),
                 () ->

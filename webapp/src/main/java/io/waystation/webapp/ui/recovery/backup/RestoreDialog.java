@@ -60,6 +60,7 @@ final class RestoreDialog {
                     new TextField(view.getTranslation("restore.confirm", plan.confirmation()));
             confirmation.setId("confirmation");
             form.with(preview, confirmation)
+                    .destructive()
                     .open(
                             "button.restore-backup",
                             () -> start.accept(confirmation.getValue().strip()));

@@ -89,6 +89,7 @@ record ChangeDialogs(ConsoleView view) {
     void cancelChange() {
         SiteChanges changes = changes();
         view.confirm(
+                "cancel-change",
                 view.getTranslation("link.cancel"),
                 ErrorMessages.translate(changes.overview().change()),
                 () ->
@@ -119,7 +120,7 @@ record ChangeDialogs(ConsoleView view) {
         forceField.setVisible(!action.equals("cancel-pairing"));
         SiteChanges changes = changes();
         open(
-                new PlanForm(view, action, forceField),
+                new PlanForm(view, action, forceField).destructive(),
                 () -> {
                     boolean force = forceField.getValue();
                     return request(() -> changes.previewUnpair(force), () -> changes.unpair(force));
@@ -129,7 +130,7 @@ record ChangeDialogs(ConsoleView view) {
     void promoteCopies() {
         SiteChanges changes = changes();
         open(
-                new PlanForm(view, "promote-copies"),
+                new PlanForm(view, "promote-copies").destructive(),
                 () -> request(() -> changes.previewPromote(""), () -> changes.promote("")));
     }
 
@@ -138,7 +139,7 @@ record ChangeDialogs(ConsoleView view) {
         String lost = changes.overview().otherSite();
         TextField confirmation = new TextField(view.getTranslation("link.lostSite", lost));
         confirmation.setId("lost-site");
-        PlanForm form = new PlanForm(view, "continue-alone", confirmation);
+        PlanForm form = new PlanForm(view, "continue-alone", confirmation).destructive();
         form.form()
                 .check(
                         confirmation,

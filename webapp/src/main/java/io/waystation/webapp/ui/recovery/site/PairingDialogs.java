@@ -1,6 +1,5 @@
 package io.waystation.webapp.ui.recovery.site;
 
-import io.waystation.management.recovery.site.SiteChanges;
 import com.vaadin.flow.component.AbstractField;
 import com.vaadin.flow.component.checkbox.Checkbox;
 import com.vaadin.flow.component.checkbox.CheckboxGroup;
@@ -9,6 +8,7 @@ import com.vaadin.flow.component.html.Paragraph;
 import com.vaadin.flow.component.textfield.TextArea;
 import com.vaadin.flow.component.textfield.TextField;
 
+import io.waystation.management.recovery.site.SiteChanges;
 import io.waystation.management.recovery.site.SiteOverview;
 import io.waystation.management.recovery.site.SitePairing;
 import io.waystation.webapp.ui.ConsoleView;
@@ -90,9 +90,13 @@ record PairingDialogs(ConsoleView view) {
 
     void reissue() {
         view.confirm(
+                "reissue-token",
                 view.getTranslation("button.reissue-token"),
                 text("reissueHelp"),
-                () -> showToken(view.operator().feature(SitePairing.class).reissue().token(), "tokenHelp"));
+                () ->
+                        showToken(
+                                view.operator().feature(SitePairing.class).reissue().token(),
+                                "tokenHelp"));
     }
 
     void showToken(String secret, String help) {

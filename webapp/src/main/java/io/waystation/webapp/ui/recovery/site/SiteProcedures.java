@@ -103,6 +103,7 @@ record SiteProcedures(ConsoleView view, List<Link> links) {
     private void confirm(String procedure, String site, String consequence, Runnable work) {
         String groups = links.stream().map(Link::group).collect(Collectors.joining(", "));
         view.confirm(
+                procedure,
                 text(procedure, groups, site),
                 consequence,
                 () -> view.inBackground(work, text(procedure + "Done")));

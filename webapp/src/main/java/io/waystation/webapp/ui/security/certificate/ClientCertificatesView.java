@@ -196,6 +196,7 @@ public final class ClientCertificatesView extends LiveView<ClientCertificateStat
 
     private void remove(String textKey, String name, Runnable work) {
         confirm(
+                "remove",
                 getTranslation(textKey, name),
                 getTranslation(textKey + "Help"),
                 () -> {

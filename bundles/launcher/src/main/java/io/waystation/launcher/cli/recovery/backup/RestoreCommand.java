@@ -81,7 +81,7 @@ final class RestoreCommand implements Callable<Integer> {
             paramLabel = "N",
             description =
                     "New offsets start this far beyond the backup; 0 reuses the offsets of lost"
-                            + " messages. Default: 2^44 in a cluster, 0 on a standalone node.")
+                            + " messages. Default: 2^44.")
     private @Nullable Long offsetGap;
 
     @Option(
@@ -179,7 +179,7 @@ final class RestoreCommand implements Callable<Integer> {
             print(restore, from.verify(source, hosted, time()));
             return;
         }
-        long gap = Objects.requireNonNullElse(offsetGap, restore.defaultOffsetGap());
+        long gap = Objects.requireNonNullElse(offsetGap, Restore.DEFAULT_OFFSET_GAP);
         print(restore, restore.run(source, time(), gap, saved));
         if (Boolean.FALSE.equals(withSettings)) {
             DurableFiles.delete(restore.home().root().resolve(ClientAccess.MARKER));

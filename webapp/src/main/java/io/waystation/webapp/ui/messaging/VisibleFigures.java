@@ -4,10 +4,8 @@ import com.vaadin.flow.component.UI;
 import com.vaadin.flow.data.provider.DataGenerator;
 
 import io.waystation.management.ManagementException;
-import io.waystation.management.core.connect.Load;
 import io.waystation.management.service.Operator;
 import io.waystation.webapp.ui.DataGrid;
-import io.waystation.webapp.ui.Formats;
 import io.waystation.webapp.ui.Ticker;
 
 import org.slf4j.Logger;
@@ -26,45 +24,44 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
- * Adds message count and rate columns to a grid. Every row initially shows the most recently
- * sampled values, so that the grid can sort all rows. After that, only the visible rows are
- * refreshed, every ten seconds.
+ * The live figures of a grid's rows, such as their rates. Every row initially shows the most
+ * recently sampled values, so that the grid can sort all rows. After that, only the visible rows
+ * are refreshed, every ten seconds.
  *
  * @param <T> the row type
+ * @param <F> the figures of one row
  */
-final class TrafficColumns<T> implements DataGenerator<T> {
+final class VisibleFigures<T, F> implements DataGenerator<T> {
     private static final long serialVersionUID = 1;
-    private static final Logger LOG = LoggerFactory.getLogger(TrafficColumns.class);
+    private static final Logger LOG = LoggerFactory.getLogger(VisibleFigures.class);
     private static final long POLL_INTERVAL_NS = TimeUnit.SECONDS.toNanos(10);
 
     private final DataGrid<T> grid;
     private final transient Function<T, String> name;
-    private final transient BiFunction<Operator, Collection<String>, Map<String, Load>> request;
+    private final transient F unknown;
+    private final transient BiFunction<Operator, Collection<String>, Map<String, F>> request;
     private final transient Map<String, T> visible = new ConcurrentHashMap<>();
-    private final transient Map<String, Load> loads = new HashMap<>();
+    private final transient Map<String, F> figures = new HashMap<>();
 
     // Only the periodic refresh task uses the next two fields.
     private transient Set<String> polled = Set.of();
     private long polledNs;
 
-    TrafficColumns(
+    VisibleFigures(
             DataGrid<T> grid,
             Function<T, String> name,
-            BiFunction<Operator, Collection<String>, Map<String, Load>> request) {
+            F unknown,
+            BiFunction<Operator, Collection<String>, Map<String, F>> request) {
         this.grid = grid;
         this.name = name;
+        this.unknown = unknown;
         this.request = request;
         grid.addDataGenerator(this);
         Ticker.whileAttached(grid, this::poll);
     }
 
-    void addColumns(String countKey, String rateKey) {
-        grid.number(countKey, row -> load(row).messages());
-        grid.quantity(rateKey, row -> load(row).perSecond(), Formats::decimal);
-    }
-
-    void update(Map<String, Load> latest) {
-        loads.putAll(latest);
+    void update(Map<String, F> latest) {
+        figures.putAll(latest);
         if (grid.getSortOrder().isEmpty()) {
             visible.values().forEach(grid.getDataProvider()::refreshItem);
         } else {
@@ -72,8 +69,8 @@ final class TrafficColumns<T> implements DataGenerator<T> {
         }
     }
 
-    private Load load(T row) {
-        return loads.getOrDefault(name.apply(row), Load.UNKNOWN);
+    F of(T row) {
+        return figures.getOrDefault(name.apply(row), unknown);
     }
 
     private void poll(UI ui, Operator operator) {
@@ -84,8 +81,8 @@ final class TrafficColumns<T> implements DataGenerator<T> {
         }
         polled = names;
         polledNs = System.nanoTime();
-        Map<String, Load> latest = new HashMap<>();
-        names.forEach(each -> latest.put(each, Load.UNKNOWN));
+        Map<String, F> latest = new HashMap<>();
+        names.forEach(each -> latest.put(each, unknown));
         try {
             latest.putAll(request.apply(operator, names));
         } catch (ManagementException e) {

@@ -1,0 +1,91 @@
+package io.waystation.broker.remoting.admin;
+
+import io.waystation.broker.group.command.Refusal;
+import io.waystation.broker.group.command.Reply;
+import io.waystation.broker.group.config.TopicPolicies;
+import io.waystation.broker.group.retention.PolicyCommands;
+import io.waystation.broker.group.storage.StorageGuard;
+import io.waystation.broker.group.storage.TopicUse;
+import io.waystation.broker.remoting.Refusals;
+import io.waystation.broker.stats.Senders;
+import io.waystation.spi.settings.data.TopicPolicy;
+import io.waystation.spi.status.Holding;
+import io.waystation.wire.RemotingCommand;
+import io.waystation.wire.ResponseCode;
+import io.waystation.wire.body.TextTable;
+import io.waystation.wire.net.RemotingChannel;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** Handles the action of {@link RetentionProcessor} that summarizes one topic. Thread-safe. */
+public record TopicSummaryProcessor(
+        StorageGuard storage, PolicyCommands policies, Senders senders) {
+    /**
+     * Responds with the topic's sizes. A row {@code limit.NAME} has the value, and the pattern of
+     * the policy that sets it. A row {@code sender.N} has a time, an address and a producer group.
+     */
+    void summarize(RemotingChannel channel, RemotingCommand request) {
+        String topic = request.requiredText("topic");
+        storage.use(
+                topic,
+                new Reply<>() {
+                    @Override
+                    public void done(TopicUse use) {
+                        channel.respond(
+                                request.response(ResponseCode.SUCCESS)
+                                        .withBody(TextTable.encode(table(topic, use))));
+                    }
+
+                    @Override
+                    public void refused(Refusal refusal) {
+                        channel.respond(Refusals.response(request, refusal));
+                    }
+                });
+    }
+
+    private Map<String, String> table(String topic, TopicUse use) {
+        Map<String, String> table = new LinkedHashMap<>();
+        Holding holding = use.holding();
+        table.put("scheduled", Long.toString(use.pending().scheduled()));
+        table.put("half", Long.toString(use.pending().half()));
+        table.put(
+                "isCounted",
+                Boolean.toString(holding == null ? use.isCounted() : holding.isMeasured()));
+        if (holding == null) {
+            return table;
+        }
+        table.put("bytes", Long.toString(holding.bytes()));
+        table.put("quotaBytes", Long.toString(holding.quotaBytes()));
+        table.put("isRefused", Boolean.toString(holding.isRefused()));
+        for (String limit : policies.limitsOf(topic, use.rules().retention()).split(" ", -1)) {
+            String[] parts = limit.split("=", 2);
+            table.put(
+                    "limit." + parts[0],
+                    parts[1] + " " + origin(use.rules().policies(), topic, parts[0]));
+        }
+        int index = 0;
+        for (Map.Entry<Senders.Sender, Long> each : senders.of(topic).entrySet()) {
+            Senders.Sender sender = each.getKey();
+            table.put(
+                    "sender." + index++,
+                    each.getValue()
+                            + " "
+                            + sender.address().getHostAddress()
+                            + " "
+                            + sender.group());
+        }
+        return table;
+    }
+
+    /** A policy that keeps messages until they are consumed also lifts the group's limits. */
+    private static String origin(TopicPolicies all, String topic, String limit) {
+        return (limit.equals("quota") ? all.quotaOf(topic) : all.retentionOf(topic))
+                .filter(
+                        policy ->
+                                policy.fields().containsKey(limit)
+                                        || policy.consumedAgeMs() != null)
+                .map(TopicPolicy::pattern)
+                .orElse("");
+    }
+}

@@ -1,0 +1,128 @@
+package io.waystation.management.messaging.jms;
+
+import io.waystation.management.ActionContext;
+import io.waystation.management.Default;
+import io.waystation.management.Endpoint;
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.Resource;
+import io.waystation.management.core.connect.Cluster;
+import io.waystation.management.messaging.Messages;
+import io.waystation.wire.jms.DeadLetterProperties;
+import io.waystation.wire.jms.JmsCommand;
+import io.waystation.wire.jms.JmsField;
+import io.waystation.wire.jms.JmsFields;
+import io.waystation.wire.jms.JmsProtocol;
+import io.waystation.wire.jms.JmsSetting;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Predicate;
+
+/** Pages through the messages of JMS queues on behalf of one user. Thread-safe; calls block. */
+public final class JmsBrowser {
+    /** The most bytes of each body that a page can have. */
+    public static final int PREVIEW_BYTES_MAX = 100_000;
+
+    private final ActionContext context;
+    private final JmsManagement destinations;
+    private final JmsCalls broker;
+
+    public JmsBrowser(ActionContext context, Cluster cluster, JmsManagement destinations) {
+        this.context = context;
+        this.destinations = destinations;
+        broker = new JmsCalls(cluster);
+    }
+
+    /**
+     * Returns up to 100 available messages of a queue.
+     *
+     * @param cursor the cursor from the previous page; empty for the first page
+     */
+    @Endpoint(
+            route = "GET /jms/queues/{name}/messages",
+            action = "SEE_MESSAGES",
+            summary = "Returns a page of a queue")
+    public JmsMessage.Page browse(
+            String queue,
+            @Default("") String selector,
+            @Default("") String cursor,
+            @Default("1024") int previewBytes) {
+        return read(Resource.destination(queue), new Query(queue, selector, cursor, previewBytes));
+    }
+
+    /**
+     * Returns a page of the dead letters that came from a destination. The user needs no right to
+     * the dead-letter queue, which several teams may share.
+     */
+    @Endpoint(
+            route = "GET /jms/dead-letters/{name}",
+            action = "SEE_MESSAGES",
+            summary = "Returns a page of the dead letters that came from a queue or topic")
+    public JmsMessage.Page deadLetters(
+            String origin,
+            @Default("QUEUE") DestinationKind kind,
+            @Default("") String cursor,
+            @Default("1024") int previewBytes) {
+        String queue =
+                destinations.settings(kind, origin).stream()
+                        .filter(each -> each.setting().equals(JmsSetting.DEAD_LETTER_QUEUE.key()))
+                        .map(each -> each.value().replace(JmsSetting.NAME_PLACEHOLDER, origin))
+                        .findFirst()
+                        .orElse(JmsProtocol.DEAD_LETTER_QUEUE);
+        String selector =
+                "%s = '%s' AND %s = '%s'"
+                        .formatted(
+                                DeadLetterProperties.ORIGIN,
+                                origin.replace("'", "''"),
+                                DeadLetterProperties.ORIGIN_KIND,
+                                kind.name().toLowerCase(Locale.ROOT));
+        try {
+            return read(
+                    Resource.destination(origin), new Query(queue, selector, cursor, previewBytes));
+        } catch (ManagementException e) {
+            if (e.reason() != Reason.NOT_FOUND) {
+                throw e;
+            }
+            // The queue is created with its first dead letter.
+            return new JmsMessage.Page(List.of(), "");
+        }
+    }
+
+    private record Query(String queue, String selector, String cursor, int previewBytes) {}
+
+    private JmsMessage.Page read(Resource owner, Query query) {
+        Predicate<Resource> bodies =
+                context.bodies(
+                        owner,
+                        JmsManagement.change(
+                                DestinationKind.QUEUE, query.queue, "selector=" + query.selector));
+        return context.on(owner).read(Messages.SEE_MESSAGES, () -> page(query, bodies));
+    }
+
+    private JmsMessage.Page page(Query query, Predicate<Resource> bodies) {
+        if (query.previewBytes < 0 || query.previewBytes > PREVIEW_BYTES_MAX) {
+            throw Reason.INVALID
+                    .because(
+                            "PREVIEW_BYTES",
+                            "The preview must have 0 to {0} bytes",
+                            PREVIEW_BYTES_MAX)
+                    .at("previewBytes");
+        }
+        JmsFields request =
+                JmsCalls.request(DestinationKind.QUEUE, query.queue)
+                        .with(JmsField.SELECTOR, query.selector);
+        Long next = query.cursor.isEmpty() ? 0 : JmsManagement.number("cursor", query.cursor);
+        List<JmsFields> items = List.of();
+        while (items.isEmpty() && next != null) {
+            JmsFields page = broker.call(JmsCommand.BROWSE, request.with(JmsField.CURSOR, next));
+            items = page.get(JmsField.ITEMS);
+            next = page.find(JmsField.CURSOR);
+        }
+        return new JmsMessage.Page(
+                items.stream()
+                        .map(item -> JmsMessage.of(item, bodies, query.previewBytes))
+                        .toList(),
+                next == null ? "" : next.toString());
+    }
+}

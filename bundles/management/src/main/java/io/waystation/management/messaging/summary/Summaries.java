@@ -1,0 +1,161 @@
+package io.waystation.management.messaging.summary;
+
+import io.waystation.client.WaystationException;
+import io.waystation.management.ActionContext;
+import io.waystation.management.ClientErrors;
+import io.waystation.management.Endpoint;
+import io.waystation.management.ManagementException;
+import io.waystation.management.Rejection;
+import io.waystation.management.Resource;
+import io.waystation.management.core.connect.BrokerGroup;
+import io.waystation.management.core.connect.Cluster;
+import io.waystation.management.core.connect.GroupReader;
+import io.waystation.management.core.connect.Requests;
+import io.waystation.management.messaging.ConsumerGroups;
+import io.waystation.management.messaging.Topics;
+import io.waystation.management.messaging.browse.BulkResend;
+import io.waystation.management.messaging.retention.GroupRequests;
+import io.waystation.spi.text.Text;
+import io.waystation.wire.message.Names;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Summarizes topics and consumer groups on behalf of one user. Thread-safe; calls block. */
+public final class Summaries {
+    private final ActionContext context;
+    private final Cluster cluster;
+    private final GroupRequests requests;
+    private final ConsumerGroups groups;
+    private final BulkResend resends;
+
+    /**
+     * What waits for one consumer group, in all its topics. An unknown number is -1.
+     *
+     * @param retrying the failed messages that wait for their next delivery
+     * @param deadLetters the dead letters that nobody has redelivered or discarded
+     */
+    public record GroupSummary(String group, int members, long retrying, long deadLetters) {}
+
+    /**
+     * The messages that deleting a topic discards, including scheduled and half messages.
+     *
+     * @param isComplete false if the number is a lower bound
+     */
+    public record Deletion(long messages, boolean isComplete) {}
+
+    private record Response(String group, Map<String, String> table, Optional<Text> problem) {}
+
+    public Summaries(
+            ActionContext context,
+            Cluster cluster,
+            GroupReader reader,
+            ConsumerGroups groups,
+            BulkResend resends) {
+        this.context = context;
+        this.cluster = cluster;
+        this.groups = groups;
+        this.resends = resends;
+        requests = new GroupRequests(cluster, reader);
+    }
+
+    @Endpoint(
+            route = "GET /topics/{name}/summary",
+            action = "SEE_TOPICS",
+            summary = "Returns a topic's size, waiting messages, refusals, limits and producers")
+    public TopicSummary ofTopic(String topic) {
+        return context.on(Resource.topic(topic))
+                .read(
+                        Topics.SEE_TOPICS,
+                        () -> {
+                            if (!cluster.hasTopic(topic)) {
+                                throw Rejection.NO_TOPIC.exception(topic);
+                            }
+                            return read(topic);
+                        });
+    }
+
+    /** Returns whether a topic could be moved between broker groups. */
+    public boolean hasSeveralBrokerGroups() {
+        return context.filtered()
+                .read(Topics.SEE_TOPICS, () -> cluster.admin().cluster().brokers().size() > 1);
+    }
+
+    /** Counts what {@link Topics#delete} would discard. */
+    public Deletion previewDelete(String topic) {
+        return context.on(Resource.topic(topic))
+                .preview(
+                        Topics.DELETE_TOPIC,
+                        () -> {
+                            TopicSummary pending = read(topic);
+                            long queued = cluster.admin().topicCount(topic).messages();
+                            return new Deletion(
+                                    queued + pending.scheduled() + pending.half(),
+                                    pending.isComplete());
+                        });
+    }
+
+    @Endpoint(
+            route = "GET /groups/{name}/summary",
+            action = "SEE_GROUPS",
+            summary = "Counts a consumer group's members, waiting retries and pending dead letters")
+    public GroupSummary ofGroup(String group) {
+        return context.on(Resource.group(group))
+                .read(
+                        ConsumerGroups.SEE_GROUPS,
+                        () ->
+                                new GroupSummary(
+                                        group,
+                                        groups.members(group).size(),
+                                        retrying(group),
+                                        resends.countDeadLetters(group).pending()));
+    }
+
+    /** A retry is a scheduled message until it is due, and then lag in a retry topic. */
+    private long retrying(String group) {
+        TopicSummary delayed = read(Names.RETRY_PREFIX + group);
+        long due =
+                groups.progress(group).stream()
+                        .filter(queue -> Names.isRetryTopic(queue.topic()))
+                        .mapToLong(queue -> Math.max(0, queue.lag()))
+                        .sum();
+        return delayed.isComplete() ? delayed.scheduled() + due : -1;
+    }
+
+    private TopicSummary read(String topic) {
+        SortedMap<String, Map<String, String>> tables = new TreeMap<>();
+        List<Text> problems = new ArrayList<>();
+        for (Response each :
+                Requests.map(requests.groups().read().groups(), group -> request(group, topic))) {
+            each.problem.ifPresentOrElse(problems::add, () -> tables.put(each.group, each.table));
+        }
+        return TopicSummary.of(tables, problems);
+    }
+
+    private Response request(BrokerGroup group, String topic) {
+        try {
+            return new Response(
+                    group.name(),
+                    requests.query(group, "summary", Map.of("topic", topic)),
+                    Optional.empty());
+        } catch (WaystationException e) {
+            return unknown(group, ClientErrors.text(e));
+        } catch (ManagementException e) {
+            return unknown(group, e.text());
+        }
+    }
+
+    private static Response unknown(BrokerGroup group, Text cause) {
+        Text problem =
+                Text.of(
+                        "TOPIC_SUMMARY_UNKNOWN",
+                        "The state of the topic in broker group {0} is unknown: {1}",
+                        group.name(),
+                        cause);
+        return new Response(group.name(), Map.of(), Optional.of(problem));
+    }
+}

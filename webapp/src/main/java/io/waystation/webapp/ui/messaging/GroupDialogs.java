@@ -1,0 +1,35 @@
+package io.waystation.webapp.ui.messaging;
+
+import io.waystation.management.core.connect.ConsumerGroup;
+import io.waystation.management.messaging.ConsumerGroups;
+import io.waystation.management.messaging.DeliverySettings;
+import io.waystation.management.messaging.undelete.DeletedObject;
+import io.waystation.webapp.ui.ConsoleView;
+import io.waystation.webapp.ui.Form;
+import io.waystation.webapp.ui.messaging.undelete.DeletedDialog;
+
+/** The dialogs that change and delete a consumer group. Callers must hold the session lock. */
+record GroupDialogs(ConsoleView view) {
+    void change(ConsumerGroup group) {
+        DeliveryFields fields = new DeliveryFields(view, DeliverySettings.of(group));
+        fields.addTo(new Form(view, view.getTranslation("groups.change", group.name())))
+                .open(
+                        "button.save",
+                        () ->
+                                view.operator()
+                                        .feature(ConsumerGroups.class)
+                                        .change(group, fields.value()));
+    }
+
+    void delete(ConsumerGroup group, Runnable then) {
+        view.confirm(
+                "delete-group",
+                view.getTranslation("groups.delete", group.name()),
+                DeletedDialog.withUndoNotice(
+                        view, DeletedObject.Kind.GROUP, view.getTranslation("groups.deleted")),
+                () -> {
+                    view.operator().feature(ConsumerGroups.class).delete(group.name());
+                    then.run();
+                });
+    }
+}
