@@ -115,7 +115,7 @@ final class RedeliveryFailoverTest {
                             .service(Management.class)
                             .orElseThrow()
                             .delegate("ann", Role.OPERATOR, "127.0.0.1")
-                            .deadLetters();
+                            .feature(DeadLetters.class);
             Producer producer = client.producer(ProducerOptions.group("shop"));
             List<String> bodies = IntStream.range(0, COUNT).mapToObj(Integer::toString).toList();
             bodies.stream()

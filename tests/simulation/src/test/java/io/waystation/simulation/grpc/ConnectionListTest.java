@@ -321,7 +321,7 @@ final class ConnectionListTest {
                         .service(Management.class)
                         .orElseThrow()
                         .delegate("vic", Role.VIEWER, "127.0.0.1")
-                        .connections();
+                        .feature(Connections.class);
         ConnectedClient first =
                 connections.list("", ConnectionOrder.OLDEST, 0, 1).connections().getFirst();
         assertEquals(

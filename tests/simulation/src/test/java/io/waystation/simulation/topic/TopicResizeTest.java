@@ -113,6 +113,27 @@ final class TopicResizeTest {
         }
     }
 
+    @Test
+    void aMoveIsNotUndoneWhileConsumersHoldOffsetsInTheDeletedQueues() throws Exception {
+        try (EmbeddedCluster cluster = new EmbeddedCluster(directory, Shape.LISTED, 2, Map.of())) {
+            cluster.admin().post("/broker-groups/g2/create", Map.of());
+            cluster.admin().post("/topics", Map.of("name", "T"));
+            cluster.admin().post("/topics/T/spread", Map.of("groups", "g2"));
+
+            NodeApi.Refused refused =
+                    assertThrows(
+                            NodeApi.Refused.class,
+                            () -> cluster.admin().post("/topics/T/spread", Map.of("groups", "g1")));
+
+            assertTrue(
+                    refused.getMessage().contains("just been deleted from broker group g1"),
+                    refused.getMessage());
+            assertEquals(
+                    List.of("false", "true"),
+                    cluster.admin().get("/topics/T/broker-groups").findValuesAsText("hasTopic"));
+        }
+    }
+
     private static void fillEightQueues(EmbeddedCluster cluster) throws Exception {
         cluster.admin().post("/topics", Map.of("name", "T", "queues", 8));
         try (RawClient raw = new RawClient(cluster.master(), 20_000)) {

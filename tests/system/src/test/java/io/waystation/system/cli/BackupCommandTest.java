@@ -128,7 +128,9 @@ final class BackupCommandTest extends ClientTest {
         try (PullConsumer consumer = connect(ClientVersion.V4_9_8).pullConsumer(group)) {
             assertEquals(CONSUMED, consumer.committed(queue));
         }
-        assertTrue(send(connect(ClientVersion.V5_5_0).producer("P-on"), -1).ok());
+        Sent next = send(connect(ClientVersion.V5_5_0).producer("P-on"), -1);
+        assertTrue(next.ok());
+        assertTrue(next.offset() >= 1L << 44, "a lost message may have had " + next.offset());
         JsonNode verified = json(run("backup", "verify", backup.toString(), "--json")).get(0);
         assertEquals(expected.size(), verified.get("messages").asLong());
     }
