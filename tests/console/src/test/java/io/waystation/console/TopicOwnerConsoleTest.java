@@ -171,8 +171,9 @@ final class TopicOwnerConsoleTest {
 
         for (String topic : List.of("wages-hidden", "orders-hidden")) {
             node.run("topic", "create", topic, "--queues", "1");
-            client.producer(ProducerOptions.group("shop")).send(Message.of(topic, "x".repeat(850)));
-            node.run("retention", "set", topic, "--quota", "1100", "--yes");
+            client.producer(ProducerOptions.group("shop"))
+                    .send(Message.of(topic, "x".repeat(2_000)));
+            node.run("retention", "set", topic, "--quota", "1KB", "--yes");
         }
         browser.go("/alarms");
         browser.seeText("#alarms", "wages-hidden");
@@ -348,13 +349,26 @@ final class TopicOwnerConsoleTest {
         browser.seeText("#search-results", "Topics › Retention");
 
         browser.go("/charts");
-        String span =
-                "const [from, to] = document.querySelector('waystation-chart:not([hidden])').times;"
-                        + " return to - from < 1800";
+        String chart = "document.querySelector('waystation-chart:not([hidden])')";
+        browser.until(
+                "some history",
+                () ->
+                        Boolean.TRUE.equals(
+                                browser.script(
+                                        "return %1$s.times[1] - %1$s.times[0] >= 40"
+                                                .formatted(chart))));
+        Object start = browser.script("return " + chart + ".times[0]");
         browser.dragAcross("waystation-chart:not([hidden]) .u-over");
-        browser.until("a shorter range", () -> Boolean.TRUE.equals(browser.script(span)));
+        browser.until(
+                "a later start",
+                () ->
+                        Boolean.TRUE.equals(
+                                browser.script(
+                                        "return " + chart + ".times[0] > arguments[0]", start)));
         browser.click("#zoom-out");
-        browser.until("the whole hour", () -> Boolean.FALSE.equals(browser.script(span)));
+        browser.until(
+                "the first start",
+                () -> start.equals(browser.script("return " + chart + ".times[0]")));
     }
 
     private static final class Undecided implements TransactionListener {

@@ -225,13 +225,14 @@ public abstract class ConsoleView extends VerticalLayout
         dialog.setCloseOnOutsideClick(false);
         Button cancel = new Button(getTranslation("button.cancel"), _ -> dialog.close());
         cancel.setId("cancel");
-        cancel.setAutofocus(true);
+
         Button yes = button(action, confirmed);
         yes.setId("confirm");
         yes.addThemeVariants(ButtonVariant.LUMO_PRIMARY, ButtonVariant.LUMO_ERROR);
         yes.addClickListener(_ -> dialog.close());
         dialog.getFooter().add(cancel, yes);
         dialog.open();
+        cancel.focus();
     }
 
     /** Shows what a {@link Links#filtered} URL names. */

@@ -5,7 +5,7 @@ import io.waystation.bridge.config.Definitions;
 import io.waystation.bridge.run.BridgeStatus.State;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
-import io.waystation.management.core.feature.NodeServices;
+import io.waystation.management.core.rpc.CallServer;
 import io.waystation.management.core.rpc.NodeCall;
 import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.management.core.state.BridgeOutline;
@@ -59,7 +59,7 @@ public final class ClusterBridges {
     }
 
     /** Serves the calls of the other nodes until the plugin stops. */
-    public void serveOn(NodeServices node) {
+    public void serveOn(CallServer node) {
         node.serve(STATUS, _ -> new Statuses(local.statuses()));
         node.serve(TEST, local::test);
         node.serve(

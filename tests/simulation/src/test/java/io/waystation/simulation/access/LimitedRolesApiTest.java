@@ -151,11 +151,38 @@ final class LimitedRolesApiTest {
                 new RouteWalk(reader, "wages").call("get", "put", "post", "delete");
         assertTrue(open.size() > 200);
         open.values().removeIf(outcome -> outcome.contains(REFUSAL));
+        // The name in these routes is that of an alarm, and none is called so.
+        assertTrue(open.remove("post /alarms/{name}/acknowledge").contains("No alarm named"));
+        assertTrue(open.remove("post /alarms/{name}/unacknowledge").contains("no alarm named"));
         assertEquals(new TreeSet<>(FILTERED), open.keySet(), open::toString);
         open.forEach((route, outcome) -> assertFalse(outcome.contains("wages"), route + outcome));
         for (String route : List.of("get /alarms", "get /history", "get /dead-letters")) {
             assertTrue(open.getOrDefault(route, "").contains("orders"), route);
         }
+    }
+
+    @Test
+    void aTeamAcknowledgesOnlyItsOwnOccurrences() {
+        reader.post("/alarms/DEAD_LETTERS/acknowledge", Map.of());
+        assertEquals(
+                List.of("ACKNOWLEDGED", "NEW"),
+                List.of(deadLetterState(reader), deadLetterState(admin)));
+
+        admin.post("/alarms/DEAD_LETTERS/acknowledge", Map.of());
+        assertFalse(reader.get("/alarms/summary").toString().contains("wages"));
+        reader.post("/alarms/DEAD_LETTERS/unacknowledge", Map.of());
+        assertEquals(
+                List.of("NEW", "NEW"), List.of(deadLetterState(reader), deadLetterState(admin)));
+    }
+
+    private static String deadLetterState(NodeApi user) {
+        return user.get("/alarms/summary")
+                .valueStream()
+                .filter(alarm -> alarm.path("name").asText().equals("DEAD_LETTERS"))
+                .findFirst()
+                .orElseThrow()
+                .path("state")
+                .asText();
     }
 
     @Test

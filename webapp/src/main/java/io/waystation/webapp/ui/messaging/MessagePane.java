@@ -56,19 +56,17 @@ final class MessagePane extends Div {
     void show(JmsMessage message) {
         removeAll();
         add(new H3(getTranslation("messages.body")));
+        boolean isWhole = message.bodyBytes() <= JmsBrowser.PREVIEW_BYTES_MAX;
         note(
                 getTranslation(
-                        "jms.bodyHelp",
+                        isWhole ? "jms.bodyType" : "jms.bodyHelp",
                         message.bodyType(),
                         Formats.bytes(message.bodyBytes()),
                         Formats.bytes(JmsBrowser.PREVIEW_BYTES_MAX)));
         if (message.isBodyWithheld()) {
             note(getTranslation("roles.bodyWithheldHelp"));
         } else {
-            body(
-                    message.preview(),
-                    message.bodyType().equals("text"),
-                    message.bodyBytes() <= JmsBrowser.PREVIEW_BYTES_MAX);
+            body(message.preview(), message.bodyType().equals("text"), isWhole);
         }
         JmsMessage.DeadLetter dead = message.deadLetter();
         if (dead != null) {

@@ -82,9 +82,7 @@ public final class TopicView extends DetailView<TopicView.Data> {
 
     public TopicView() {
         super("topics.name");
-        addToBar(
-                charts.periodSelector(this),
-                button("browse", () -> Links.open(Links.messages(name()))));
+        addToBar(button("browse", () -> Links.open(Links.messages(name()))));
         offerActions();
         draining.setId("draining");
         hidden.setId("hidden-messages");
@@ -104,8 +102,9 @@ public final class TopicView extends DetailView<TopicView.Data> {
                         new Panel(getTranslation("topics.senders"), clients.senders),
                         new Panel(getTranslation("groups.title"), clients.readers)),
                 Panel.row(new Panel(getTranslation("limits.title"), limits), queuePanel),
-                charts,
-                new Panel(getTranslation("removals.title"), removals));
+                new Panel(getTranslation("removals.title"), removals),
+                charts.periodSelector(this),
+                charts);
     }
 
     private void offerActions() {

@@ -1,6 +1,7 @@
 package io.waystation.management.core.feature;
 
 import io.waystation.management.Dynamic;
+import io.waystation.management.core.rpc.CallServer;
 import io.waystation.management.core.rpc.NodeCall;
 import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.spi.alarm.NodeAlarmSource;
@@ -23,7 +24,7 @@ import java.util.function.Function;
  * <p>Only {@link ManagementFeature#start} and other wiring should use it. Any other class receives
  * what it needs through its constructor.
  */
-public final class NodeServices implements AutoCloseable {
+public final class NodeServices implements CallServer, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeServices.class);
 
     private final Map<Class<?>, Object> services = new ConcurrentHashMap<>();
@@ -102,7 +103,7 @@ public final class NodeServices implements AutoCloseable {
         onStop(get(BundleContext.class).registerService(type, service, null)::unregister);
     }
 
-    /** Serves a call of other nodes until the feature stops. */
+    @Override
     public <Q, R> void serve(NodeCall<Q, R> call, Function<Q, R> handler) {
         NodeCalls calls = get(NodeCalls.class);
         calls.serve(call, handler);

@@ -20,7 +20,12 @@ public record StoredDocument<T>(DocumentType type, Class<T> content) {
     }
 
     public Optional<T> read(KeyValues shared) {
-        String text = shared.values().getOrDefault(type.key(), "");
+        return read(shared, type.key());
+    }
+
+    /** Reads one of the documents of a type that has many. */
+    public Optional<T> read(KeyValues shared, String key) {
+        String text = shared.values().getOrDefault(key, "");
         try {
             return text.isEmpty()
                     ? Optional.empty()
@@ -28,7 +33,7 @@ public record StoredDocument<T>(DocumentType type, Class<T> content) {
         } catch (JsonProcessingException e) {
             // Omit the cause, which quotes the text and with it the secrets.
             throw Reason.FAILED.because(
-                    "DOCUMENT_UNREADABLE", "The stored document {0} cannot be read", type.key());
+                    "DOCUMENT_UNREADABLE", "The stored document {0} cannot be read", key);
         }
     }
 

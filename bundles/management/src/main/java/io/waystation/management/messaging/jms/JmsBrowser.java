@@ -22,7 +22,7 @@ import java.util.function.Predicate;
 /** Pages through the messages of JMS queues on behalf of one user. Thread-safe; calls block. */
 public final class JmsBrowser {
     /** The most bytes of each body that a page can have. */
-    public static final int PREVIEW_BYTES_MAX = 100_000;
+    public static final int PREVIEW_BYTES_MAX = 96 << 10;
 
     private final ActionContext context;
     private final JmsManagement destinations;

@@ -1,12 +1,11 @@
 package io.waystation.management.monitoring.alert;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-
+import io.waystation.controller.DocumentType;
 import io.waystation.controller.KeyValues;
-import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.core.auth.LimitedRole;
 import io.waystation.management.core.state.JsonMappers;
 import io.waystation.management.core.state.Setting;
+import io.waystation.management.core.state.StoredDocument;
 
 import java.util.Optional;
 import java.util.Set;
@@ -29,18 +28,8 @@ public record TeamWebHook(String url, String format, String secret) {
     }
 
     static Optional<TeamWebHook> of(String role, KeyValues documents) {
-        String text = documents.values().get(LimitedRole.WEB_HOOK_KEY + role);
-        try {
-            return text == null
-                    ? Optional.empty()
-                    : Optional.of(JsonMappers.LENIENT.readValue(text, TeamWebHook.class));
-        } catch (JsonProcessingException e) {
-            // The cause quotes the text, and with it the secrets.
-            throw Reason.FAILED.because(
-                    "DOCUMENT_UNREADABLE",
-                    "The stored document {0} cannot be read",
-                    LimitedRole.WEB_HOOK_KEY + role);
-        }
+        return new StoredDocument<>(DocumentType.CONSOLE_SETTING, TeamWebHook.class)
+                .read(documents, LimitedRole.WEB_HOOK_KEY + role);
     }
 
     /** Returns the type of receiver for a role. */
