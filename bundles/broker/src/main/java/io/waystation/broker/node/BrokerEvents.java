@@ -277,7 +277,7 @@ final class BrokerEvents {
 
         @Override
         public boolean hasProducer(String producerGroup) {
-            return parts().services.sessions().producer(producerGroup) != null;
+            return parts().services.sessions().producerSessions().producer(producerGroup) != null;
         }
 
         @Override

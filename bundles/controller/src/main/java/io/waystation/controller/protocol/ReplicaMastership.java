@@ -1,18 +1,12 @@
 package io.waystation.controller.protocol;
 
-import io.waystation.controller.Configuration;
-import io.waystation.controller.Election;
-import io.waystation.controller.Election.Cause;
-import io.waystation.controller.Election.Times;
-import io.waystation.controller.GroupCommand;
 import io.waystation.controller.GroupCommand.AlterInSync;
 import io.waystation.controller.GroupCommand.ChangeStrategy;
-import io.waystation.controller.GroupCommand.HandOver;
-import io.waystation.controller.GroupCommand.Reaffirm;
 import io.waystation.controller.protocol.Message.DesiredStateRequest;
 import io.waystation.controller.protocol.Message.HandOverRequest;
 import io.waystation.controller.protocol.Message.ReplicaHeartbeat;
 import io.waystation.controller.protocol.Message.ReplicaResponse;
+import io.waystation.controller.protocol.PendingCommands.PendingCommand;
 import io.waystation.spi.Check;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
@@ -30,37 +24,21 @@ import io.waystation.spi.replication.GroupOptions;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The controller client of a local replica. Each start of the replica (incarnation) has its own
- * instance. The master lease is thread-safe; all other non-volatile state is confined to the node's
- * executor.
+ * The controller client of a local replica: its heartbeats, and the decisions that answer them.
+ * Each start of the replica (incarnation) has its own instance. The master lease is thread-safe;
+ * all other non-volatile state is confined to the node's executor.
  */
 final class ReplicaMastership implements Mastership {
-    /** How long a hand-over may take before this replica resumes as master. */
-    private static final long HAND_OVER_NS = 2_000_000_000;
-
-    /**
-     * The maximum time for which writes are paused during a mastership hand-over. This is well
-     * below the clients' send timeout.
-     */
-    private static final long WRITE_PAUSE_NS = 1_000_000_000;
-
-    /**
-     * How long a resignation explains a change of master in a group that elects its own. A replica
-     * on a slow disk learns of its successor late.
-     */
-    private static final long RESIGNATION_NS = TimeUnit.SECONDS.toNanos(30);
 
     /** The options that the broker applies under every replication strategy. */
     private static final Set<String> STRATEGY_INDEPENDENT_OPTIONS =
@@ -71,7 +49,6 @@ final class ReplicaMastership implements Mastership {
     private @Nullable ReplicaReport report;
     private @Nullable Consumer<GroupDecision> listener;
     private @Nullable GroupDecision latest;
-    private @Nullable PendingCommand pending;
 
     /**
      * The replica's effective group options: the node's settings, overridden by the configuration
@@ -85,30 +62,12 @@ final class ReplicaMastership implements Mastership {
     /** The replica's callbacks if its group elects its own master, otherwise null. */
     private volatile @Nullable SelfElectedReplica selfElected;
 
-    /** Whether this master is handing over because it is about to stop. */
-    private volatile boolean isStopping;
-
-    /** Whether this node is drained or leaving a group that elects its own master. */
-    private volatile boolean isDrained;
-
-    /**
-     * The nodes that may lead a group that elects its own master: its members that are not drained.
-     */
-    private List<NodeId> electable = List.of();
-
-    /** The hand-over that this master has started of its own accord, until its outcome is known. */
-    private volatile @Nullable Resignation resignation;
-
     private volatile boolean isVerified = true;
 
     private final ReplicaLease lease;
-    private final WriteDrain drain;
-
-    /**
-     * The monotonic time at which a hand-over paused writes. It is kept after a successful
-     * hand-over, because the replica steps down only later.
-     */
-    private volatile @Nullable Long pausedNs;
+    private final PendingCommands commands;
+    private final MastershipHistory history;
+    private final HandOvers handOvers;
 
     /**
      * The properties of a replica that are fixed for one start (incarnation).
@@ -123,21 +82,13 @@ final class ReplicaMastership implements Mastership {
             Map<String, String> ownOptions,
             long id) {}
 
-    /**
-     * A command that is resent until a newer decision arrives.
-     *
-     * @param deadlineNs the monotonic deadline after which the command is replaced with {@link
-     *     Reaffirm}, so that the master regains its lease; {@link Long#MAX_VALUE} for no deadline
-     */
-    private record PendingCommand(GroupCommand command, long version, long deadlineNs) {}
-
-    private record Resignation(Cause cause, long startNs) {}
-
     ReplicaMastership(Incarnation incarnation, NodeMastership node) {
         this.incarnation = incarnation;
         this.node = node;
         this.lease = new ReplicaLease(node);
-        this.drain = new WriteDrain(node.executor(), node.environment().clock());
+        commands = new PendingCommands(incarnation.group(), node);
+        history = new MastershipHistory(incarnation.group(), incarnation.node(), node);
+        handOvers = new HandOvers(this, incarnation, node, lease, commands, history);
         this.options = incarnation.ownOptions();
         this.ownOptions = new TreeMap<>(options);
     }
@@ -195,8 +146,8 @@ final class ReplicaMastership implements Mastership {
                             // Heartbeats already resend the pending command.
                             if (latest != null
                                     && latest.version() == expected.version()
-                                    && !next.equals(pending)) {
-                                submit(next);
+                                    && !commands.isPending(next)) {
+                                commands.submit(next);
                             }
                         });
     }
@@ -213,118 +164,60 @@ final class ReplicaMastership implements Mastership {
 
     @Override
     public boolean handOver() {
-        SelfElectedReplica replica = selfElected;
-        if (replica != null) {
-            isStopping = true;
-            replica.handOver(null);
-            return true;
-        }
-        if (!lease.exists()) {
-            return false;
-        }
-        isStopping = true;
-        return node.executor().execute(() -> drain.before(this::handOverToNext));
+        return handOvers.handOver();
     }
 
     @Override
     public boolean isHandingOver() {
-        if (drain.isActive()) {
-            return true;
-        }
-        Long sinceNs = pausedNs;
-        return sinceNs != null
-                && node.environment().clock().monotonicNs() - sinceNs < WRITE_PAUSE_NS;
+        return handOvers.isHandingOver();
     }
 
     @Override
     public void watchWrites(BooleanSupplier areInFlight) {
-        drain.watch(areInFlight);
+        handOvers.watchWrites(areInFlight);
     }
 
     @Override
     public void drainWrites(Runnable transfer) {
-        drain.before(
-                () -> {
-                    pausedNs = node.environment().clock().monotonicNs();
-                    transfer.run();
-                });
+        handOvers.drainWrites(transfer);
     }
 
     @Override
     public void handOverTo(NodeId successor) {
-        node.executor().execute(() -> drain.before(() -> resignToFirst(successor)));
-    }
-
-    private void resignToFirst(NodeId preferred) {
-        successors().stream()
-                .min(Comparator.comparing(member -> !member.equals(preferred)))
-                .ifPresent(successor -> resignTo(successor, Cause.HANDED_OVER));
-    }
-
-    private void handOverToNext() {
-        GroupDecision now = latest;
-        List<NodeId> successors = successors();
-        if (now != null && !successors.isEmpty()) {
-            handOverNow(
-                    new HandOverRequest(incarnation.group(), now.version(), successors.getFirst()));
-        }
-    }
-
-    /** Returns the in-sync slaves that are not drained. */
-    private List<NodeId> successors() {
-        GroupDecision now = latest;
-        return now == null
-                ? List.of()
-                : now.members().keySet().stream()
-                        .filter(member -> now.inSync().contains(member) && !now.isMaster(member))
-                        .filter(member -> Configuration.masterPenalty(now.options(), member) == 0)
-                        .toList();
+        handOvers.handOverTo(successor);
     }
 
     @Override
     public void yieldTo(GroupDecision expected, NodeId successor, LogEnd common) {
-        HandOverRequest request =
-                new HandOverRequest(incarnation.group(), expected.version(), successor);
-        node.executor()
-                .execute(
-                        () -> {
-                            if (handOver(request, () -> common)) {
-                                recordResignation(Cause.YIELDED);
-                            }
-                        });
+        handOvers.yieldTo(expected, successor, common);
     }
 
     @Override
     public void resign(List<NodeId> candidates, MasterFault fault) {
-        Cause cause =
-                switch (fault) {
-                    case SLOW_DISK -> Cause.SLOW_DISK;
-                    case PORT_UNREACHABLE -> Cause.PORT_UNREACHABLE;
-                };
-        node.executor()
-                .execute(
-                        () ->
-                                candidates.stream()
-                                        .filter(this::isElectable)
-                                        .findFirst()
-                                        .ifPresent(successor -> resignTo(successor, cause)));
+        handOvers.resign(candidates, fault);
     }
 
-    private boolean isElectable(NodeId candidate) {
-        return latest == null
-                ? electable.contains(candidate)
-                : Configuration.masterPenalty(latest.options(), candidate) == 0;
+    @Override
+    public void serves(Term term) {
+        history.serves(term, selfElected);
     }
 
-    private void resignTo(NodeId successor, Cause cause) {
-        long version = latest == null ? 0 : latest.version();
-        if (handOverNow(new HandOverRequest(incarnation.group(), version, successor))) {
-            recordResignation(cause);
+    @Override
+    public void succeeded(Term term) {
+        // The controller's own elections are explained when their decision arrives.
+        if (selfElected != null) {
+            history.succeeded(term);
         }
     }
 
-    private void recordResignation(Cause cause) {
-        resignation = new Resignation(cause, node.environment().clock().monotonicNs());
+    @Override
+    public void seeded(Term term) {
+        history.seeded(term);
+    }
+
+    @Override
+    public void cutOff(Term term, long messages) {
+        history.cutOff(term, messages);
     }
 
     @Override
@@ -338,52 +231,6 @@ final class ReplicaMastership implements Mastership {
                                                 incarnation.node(),
                                                 latest == null ? 0 : latest.version(),
                                                 next)));
-    }
-
-    @Override
-    public void serves(Term term) {
-        node.falseFailovers().onServing(incarnation.group(), term);
-        long now = node.environment().clock().wallMs();
-        SelfElectedReplica replica = selfElected;
-        long lost =
-                replica == null
-                        ? 0
-                        : now - TimeUnit.NANOSECONDS.toMillis(replica.withoutMasterNs());
-        node.reportElection(
-                incarnation.group(),
-                Election.served(
-                        term,
-                        incarnation.node(),
-                        replica == null ? Cause.UNKNOWN : Cause.REPLICAS,
-                        new Times(lost, lost, 0, now)));
-    }
-
-    @Override
-    public void succeeded(Term term) {
-        // The controller's own elections are explained when their decision arrives.
-        if (selfElected == null) {
-            return;
-        }
-        Resignation last = resignation;
-        resignation = null;
-        if (isStopping || isDrained) {
-            node.reportCause(incarnation.group(), term, isStopping ? Cause.STOPPED : Cause.DRAINED);
-            isStopping = false;
-        } else if (last != null
-                && node.environment().clock().monotonicNs() - last.startNs() < RESIGNATION_NS) {
-            node.reportCause(incarnation.group(), term, last.cause());
-        }
-    }
-
-    @Override
-    public void seeded(Term term) {
-        node.reportElection(incarnation.group(), Election.causedBy(term, Cause.SEEDED));
-    }
-
-    @Override
-    public void cutOff(Term term, long messages) {
-        node.reportElection(
-                incarnation.group(), Election.truncated(term, incarnation.node(), messages));
     }
 
     @Override
@@ -403,7 +250,7 @@ final class ReplicaMastership implements Mastership {
      * Returns this replica's part of the next heartbeat, and resends the pending command, if any.
      */
     ReplicaHeartbeat nextHeartbeat(long number) {
-        resendPending();
+        commands.resend();
         // Read isVerified before the log end. Otherwise the heartbeat could report the replica as
         // verified together with a log end from before it caught up.
         Map<String, String> reported = isVerified ? options : withUnverifiedMark();
@@ -449,11 +296,12 @@ final class ReplicaMastership implements Mastership {
 
     void onDesiredState(GroupWish desiredState) {
         applyOptions(desiredState.options());
-        electable =
+        List<NodeId> electable =
                 desiredState.members().stream()
                         .filter(member -> !desiredState.drained().contains(member))
                         .toList();
-        isDrained = !electable.contains(incarnation.node());
+        handOvers.setElectable(electable);
+        history.setDrained(!electable.contains(incarnation.node()));
         Objects.requireNonNull(selfElected).want(desiredState);
     }
 
@@ -469,28 +317,29 @@ final class ReplicaMastership implements Mastership {
         }
     }
 
+    void handOver(HandOverRequest request) {
+        handOvers.handOver(request);
+    }
+
+    @Nullable GroupDecision latest() {
+        return latest;
+    }
+
+    @Nullable SelfElectedReplica selfElected() {
+        return selfElected;
+    }
+
     void changeVoters(Set<NodeId> voters) {
         lease.changeVoters(voters);
     }
 
     private void applyDecision(GroupDecision decision) {
-        if (isStopping && latest != null && !latest.term().equals(decision.term())) {
-            isStopping = false;
-            node.reportElection(
-                    incarnation.group(), Election.causedBy(decision.term(), Cause.STOPPED));
-        }
-        Resignation last = resignation;
-        if (last != null && latest != null) {
-            // A decision in the same term ends the attempt, and this replica remains master.
-            if (decision.term().equals(latest.term().next())
-                    && decision.inSync().contains(incarnation.node())) {
-                node.reportCause(incarnation.group(), decision.term(), last.cause());
-            }
-            resignation = null;
+        if (latest != null) {
+            history.decided(latest, decision);
         }
         latest = decision;
         applyOptions(decision.options());
-        pending = null;
+        commands.clear();
         if (hasLeft() || listener == null) {
             return;
         }
@@ -526,86 +375,7 @@ final class ReplicaMastership implements Mastership {
             return false;
         }
         boolean isNew = lease.acquire(decision.term());
-        pausedNs = null;
+        handOvers.resume();
         return isNew;
-    }
-
-    /** Starts a planned hand-over. A group that elects its own master drains its writes itself. */
-    void handOver(HandOverRequest request) {
-        if (selfElected == null) {
-            drain.before(() -> handOverNow(request));
-        } else {
-            handOverNow(request);
-        }
-    }
-
-    /**
-     * Starts a hand-over. The master first releases its lease and does not regain it at this group
-     * version, whatever the outcome. It keeps sending heartbeats, so that no election starts
-     * meanwhile.
-     *
-     * @return false if the request is stale or a hand-over is in flight
-     */
-    private boolean handOverNow(HandOverRequest request) {
-        SelfElectedReplica replica = selfElected;
-        if (replica != null) {
-            replica.handOver(request.candidate());
-            return true;
-        }
-        return handOver(request, incarnation.logEnd());
-    }
-
-    /**
-     * Releases the lease and submits the hand-over, unless the request is stale or a hand-over is
-     * in flight.
-     *
-     * @param required supplies the log end that the candidate must reach; called after the lease is
-     *     released
-     */
-    private boolean handOver(HandOverRequest request, Supplier<LogEnd> required) {
-        GroupDecision now = latest;
-        boolean isInFlight = pending != null && pending.command() instanceof HandOver;
-        if (isInFlight
-                || now == null
-                || now.version() != request.version()
-                || !now.isMaster(incarnation.node())
-                || !now.inSync().contains(request.candidate())) {
-            return false;
-        }
-        pausedNs = node.environment().clock().monotonicNs();
-        lease.release();
-        HandOver command =
-                new HandOver(
-                        incarnation.group(),
-                        incarnation.node(),
-                        now.term(),
-                        now.version(),
-                        request.candidate(),
-                        required.get());
-        submit(
-                new PendingCommand(
-                        command,
-                        now.version(),
-                        node.ports().moment().monotonicNs() + HAND_OVER_NS));
-        return true;
-    }
-
-    private void submit(PendingCommand next) {
-        pending = next;
-        node.sendCommand(next.command());
-    }
-
-    private void resendPending() {
-        if (pending == null) {
-            return;
-        }
-        boolean isExpired =
-                pending.deadlineNs() != Long.MAX_VALUE
-                        && node.ports().moment().monotonicNs() - pending.deadlineNs() >= 0;
-        if (isExpired) {
-            Reaffirm reaffirm = new Reaffirm(incarnation.group(), pending.version());
-            pending = new PendingCommand(reaffirm, pending.version(), Long.MAX_VALUE);
-        }
-        node.sendCommand(pending.command());
     }
 }

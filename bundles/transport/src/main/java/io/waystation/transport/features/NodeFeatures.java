@@ -11,10 +11,7 @@ import io.waystation.spi.cluster.ClusterUpgrade;
 import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.cluster.UpgradeStatus;
 import io.waystation.spi.env.NodeEnvironment;
-import io.waystation.spi.env.SerialExecutor;
 import io.waystation.spi.text.Text;
-import io.waystation.spi.transport.ChannelListener;
-import io.waystation.spi.transport.NodeChannel;
 import io.waystation.spi.transport.NodeTransport;
 import io.waystation.transport.features.FeatureState.Stage;
 
@@ -22,7 +19,6 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
@@ -31,7 +27,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -42,13 +37,7 @@ import java.util.concurrent.TimeUnit;
 public final class NodeFeatures implements ClusterFeatures, ClusterUpgrade, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeFeatures.class);
-    private static final String CHANNEL = "features";
-    private static final long ANNOUNCE_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long CONFIRM_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
-    private static final int TASKS_MAX = 1_000;
-
-    /** How long two nodes may have different unconfirmed cluster ids before an alarm is raised. */
-    private static final long RECONCILE_NS = TimeUnit.MINUTES.toNanos(1);
 
     private final NodeId self;
     private final FeatureFile file;
@@ -57,9 +46,8 @@ public final class NodeFeatures implements ClusterFeatures, ClusterUpgrade, Auto
     private final ReplicaAlarms alarms;
     private final PeerLevels peers = new PeerLevels(this::requiredLevel);
     private final List<Path> newerLogs;
-    private final Map<NodeId, Announcement> announcements = new ConcurrentHashMap<>();
     private volatile FeatureState state;
-    private volatile @Nullable Exchange exchange;
+    private volatile @Nullable FeatureExchange exchange;
 
     // The following fields are guarded by this object's lock.
     private boolean hasWriteFailed;
@@ -210,7 +198,7 @@ public final class NodeFeatures implements ClusterFeatures, ClusterUpgrade, Auto
      * on a cluster node.
      */
     public synchronized void start(NodeTransport transport) {
-        exchange = new Exchange(transport);
+        exchange = new FeatureExchange(this, transport, environment, alarms);
         reconcile();
     }
 
@@ -304,18 +292,24 @@ public final class NodeFeatures implements ClusterFeatures, ClusterUpgrade, Auto
         }
     }
 
+    FeatureState state() {
+        return state;
+    }
+
     private ClusterSnapshot snapshot() {
-        Exchange running = exchange;
+        FeatureExchange running = exchange;
         Announcement own =
-                new Announcement(state, running == null ? Set.of(self) : running.transport.nodes());
+                new Announcement(
+                        state, running == null ? Set.of(self) : running.transport().nodes());
         Map<NodeId, FeatureLevel> supported = peers.supported();
         supported.put(self, FeatureLevel.LATEST);
-        Map<NodeId, Announcement> announced = new TreeMap<>(announcements);
+        Map<NodeId, Announcement> announced =
+                new TreeMap<>(running == null ? Map.of() : running.announcements());
         announced.put(self, own);
         return new ClusterSnapshot(own, supported, announced);
     }
 
-    private synchronized void reconcile() {
+    synchronized void reconcile() {
         FeatureState next = nextState();
         if (!next.level().isAtLeast(requiredLevel())) {
             if (!hasRefusedLowerLevel) {
@@ -358,9 +352,9 @@ public final class NodeFeatures implements ClusterFeatures, ClusterUpgrade, Auto
     }
 
     private synchronized void recordMembership() {
-        Exchange running = exchange;
+        FeatureExchange running = exchange;
         if (running != null) {
-            NodeTransport transport = running.transport;
+            NodeTransport transport = running.transport();
             membership.update(
                     state,
                     transport.nodes().stream()
@@ -393,12 +387,10 @@ public final class NodeFeatures implements ClusterFeatures, ClusterUpgrade, Auto
         announce();
     }
 
-    private synchronized void announce() {
-        Exchange running = exchange;
+    synchronized void announce() {
+        FeatureExchange running = exchange;
         if (running != null) {
-            Announcement own = snapshot().own();
-            // A failed send is ignored, because the announcement is repeated periodically.
-            own.nodes().forEach(node -> running.channel.send(node, own.encode()));
+            running.send(snapshot().own());
         }
     }
 
@@ -418,103 +410,9 @@ public final class NodeFeatures implements ClusterFeatures, ClusterUpgrade, Auto
 
     @Override
     public void close() {
-        Exchange running = exchange;
+        FeatureExchange running = exchange;
         if (running != null) {
-            running.channel.close();
-            running.executor.close();
-        }
-    }
-
-    /** The channel to the other nodes, and the thread that acts on their announcements. */
-    private final class Exchange implements ChannelListener {
-
-        private final SerialExecutor executor = environment.backgroundExecutor(CHANNEL, TASKS_MAX);
-
-        /** The peers for which a problem has been logged on the current connection. */
-        private final Set<NodeId> reported = ConcurrentHashMap.newKeySet();
-
-        /** The monotonic time at which each peer was first seen with a different cluster id. */
-        private final Map<NodeId, Long> conflictsSinceNs = new ConcurrentHashMap<>();
-
-        private final NodeTransport transport;
-        private final NodeChannel channel;
-
-        Exchange(NodeTransport transport) {
-            this.transport = transport;
-            channel = transport.open(CHANNEL, this);
-            executor.execute(this::tick);
-        }
-
-        private void tick() {
-            executor.schedule(ANNOUNCE_INTERVAL_NS, this::tick);
-            reconcile();
-            announce();
-        }
-
-        @Override
-        public void connected(NodeId peer) {
-            executor.execute(NodeFeatures.this::announce);
-        }
-
-        @Override
-        public void received(NodeId from, ByteBuffer message) {
-            try {
-                Announcement announcement = Announcement.decode(message);
-                if (isRefused(from, announcement.state())) {
-                    peers.disconnect(from);
-                    return;
-                }
-                if (!announcement.equals(announcements.put(from, announcement))) {
-                    executor.execute(NodeFeatures.this::reconcile);
-                }
-            } catch (WaystationException e) {
-                if (reported.add(from)) {
-                    LOG.warn(
-                            "Ignoring a feature announcement from node {}: {}",
-                            from,
-                            e.getMessage());
-                }
-            }
-        }
-
-        /**
-         * Returns whether a peer must be disconnected because of its cluster id. Either id may have
-         * been confirmed since the handshake.
-         */
-        private boolean isRefused(NodeId peer, FeatureState other) {
-            FeatureState own = state;
-            if (!own.conflictsWith(other)) {
-                conflictsSinceNs.remove(peer);
-                return false;
-            }
-            long nowNs = environment.clock().monotonicNs();
-            long sinceNs = conflictsSinceNs.computeIfAbsent(peer, _ -> nowNs);
-            boolean isRefused = own.isConfirmed() && other.isConfirmed();
-            // A peer below feature level 3 cannot reconcile its cluster id until it is upgraded, so
-            // a lasting difference raises no alarm.
-            boolean canReconcile =
-                    peers.supported()
-                            .getOrDefault(peer, FeatureLevel.V1)
-                            .isAtLeast(FeatureLevel.V3);
-            if (isRefused || (canReconcile && nowNs - sinceNs > RECONCILE_NS)) {
-                new ForeignCluster(self, own.id().value(), peer, other.id().value())
-                        .raise(alarms, isRefused);
-            } else if (reported.add(peer)) {
-                LOG.warn(
-                        "Node {} has cluster id {}, but this node has {}. Upgraded nodes take the"
-                                + " id of their controller",
-                        peer,
-                        other.id(),
-                        own.id());
-            }
-            return isRefused;
-        }
-
-        @Override
-        public void disconnected(NodeId peer) {
-            conflictsSinceNs.remove(peer);
-            announcements.remove(peer);
-            reported.remove(peer);
+            running.close();
         }
     }
 }

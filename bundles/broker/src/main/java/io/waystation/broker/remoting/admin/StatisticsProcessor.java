@@ -94,7 +94,7 @@ public final class StatisticsProcessor {
 
     public void producers(RemotingChannel channel, RemotingCommand request) {
         String group = request.requiredText("producerGroup");
-        Collection<Member> members = sessions.producers(group);
+        Collection<Member> members = sessions.producerSessions().producers(group);
         if (members.isEmpty()) {
             throw new WireException(
                     ResponseCode.SYSTEM_ERROR,
@@ -107,8 +107,8 @@ public final class StatisticsProcessor {
 
     public void allProducers(RemotingChannel channel, RemotingCommand request) {
         Map<String, List<ClientConnection>> groups = new TreeMap<>();
-        for (String group : sessions.producerGroups()) {
-            groups.put(group, connections(sessions.producers(group)));
+        for (String group : sessions.producerSessions().producerGroups()) {
+            groups.put(group, connections(sessions.producerSessions().producers(group)));
         }
         channel.respond(
                 request.response(ResponseCode.SUCCESS)

@@ -51,7 +51,8 @@ public final class ReplyProcessor {
             SendRequestHeader header,
             int lookups) {
         String client = MessageProperties.get(header.properties(), PropertyName.REPLY_TO_CLIENT);
-        RemotingChannel requester = client == null ? null : sessions.requester(client);
+        RemotingChannel requester =
+                client == null ? null : sessions.producerSessions().requester(client);
         if (client != null && requester != null && requester.isOpen()) {
             push(channel, request, header, client, requester);
         } else if (lookups > 0 && forwarder.expectsClients()) {

@@ -197,7 +197,7 @@ public final class SendProcessor {
                             .at("body"));
         }
         ClientSession session = ClientSession.of(channel);
-        sessions.registerSender(channel, session, header.producerGroup());
+        sessions.producerSessions().registerSender(channel, session, header.producerGroup());
         if (header.batch()) {
             return new PendingSend(
                     origin(channel, request, topic, DeliveryTime.NOW, null),
@@ -217,7 +217,7 @@ public final class SendProcessor {
         advise(channel, header, scan);
         String replyTo = scan.replyTo();
         if (replyTo != null) {
-            sessions.requester(replyTo, channel);
+            sessions.producerSessions().requester(replyTo, channel);
         }
         MessageDraft.Half half = isHalf(header, scan) ? half(scan, header) : null;
         if (half != null || replyTo != null) {

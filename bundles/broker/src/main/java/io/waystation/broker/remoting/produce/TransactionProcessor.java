@@ -106,7 +106,7 @@ public final class TransactionProcessor {
 
     /** Sends a transaction check to any connected member of the producer group. */
     public void sendCheck(TransactionCheck check) {
-        RemotingChannel producer = sessions.producer(check.producerGroup());
+        RemotingChannel producer = sessions.producerSessions().producer(check.producerGroup());
         if (producer == null) {
             return;
         }

@@ -26,20 +26,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Tracks the connected members of producer and consumer groups, based on their heartbeats. The
- * state is kept in memory only. Thread-safe.
+ * Tracks the connected members of consumer groups, based on their heartbeats, and passes those of
+ * producers on. The state is kept in memory only. Thread-safe.
  */
 public final class Sessions {
     private static final Logger LOG = LoggerFactory.getLogger(Sessions.class);
@@ -48,7 +45,7 @@ public final class Sessions {
     /** The maximum number of producer and consumer groups in one heartbeat. */
     private static final int GROUPS_PER_CLIENT_MAX = 1_024;
 
-    private static final int GROUPS_MAX = 100_000;
+    static final int GROUPS_MAX = 100_000;
     private static final SharedLimit GROUPS =
             new SharedLimit(
                     "connected producer and consumer groups",
@@ -61,19 +58,7 @@ public final class Sessions {
     private final NodeClock clock;
     private final Map<String, ConsumerSession> consumers = new ConcurrentHashMap<>();
 
-    /** The members of each producer group, by client id. */
-    private final Map<String, Map<String, Member>> producers = new ConcurrentHashMap<>();
-
-    /**
-     * The connections that have sent messages for each producer group, with or without a heartbeat.
-     */
-    private final Map<String, Set<RemotingChannel>> senders = new ConcurrentHashMap<>();
-
-    private final AtomicInteger roundRobin = new AtomicInteger();
-
-    /** The connections of the clients that can receive replies, by client id. */
-    private final Map<String, RemotingChannel> requesters = new ConcurrentHashMap<>();
-
+    private final ProducerSessions producers = new ProducerSessions(this::watch);
     private final PendingOffsetResets resets = new PendingOffsetResets();
     private final AddedQueues addedQueues;
     private final RedeliveryGuard redelivery;
@@ -120,49 +105,7 @@ public final class Sessions {
             Member known = session == null ? null : session.member(member.clientId());
             register(member.unlessConnected(known), consumer, heartbeat.withoutSubscriptions());
         }
-        for (String group : heartbeat.producerGroups()) {
-            producers.compute(
-                    group,
-                    (name, members) -> {
-                        Map<String, Member> all =
-                                members == null ? new ConcurrentHashMap<>() : members;
-                        all.compute(
-                                member.clientId(),
-                                (_, known) -> isRelayed ? member.unlessConnected(known) : member);
-                        return all;
-                    });
-        }
-        if (!heartbeat.producerGroups().isEmpty()
-                && !(isRelayed && requesters.containsKey(member.clientId()))) {
-            requester(heartbeat.clientId(), channel);
-        }
-        watch(channel);
-    }
-
-    /**
-     * Registers a connection as a sender of a producer group, because its first heartbeat may
-     * arrive much later than its first send. Called on the connection's I/O thread.
-     */
-    public void registerSender(
-            RemotingChannel channel, ClientSession session, String producerGroup) {
-        if (session.producerGroup().equals(producerGroup)) {
-            return;
-        }
-        checkId("producer group", producerGroup);
-        session.producerGroup(producerGroup);
-        Set<RemotingChannel> known = senders.get(producerGroup);
-        boolean isKnown = known != null && known.contains(channel);
-        if (isKnown || (known == null && senders.size() >= GROUPS_MAX)) {
-            return;
-        }
-        senders.compute(
-                producerGroup,
-                (group, channels) -> {
-                    Set<RemotingChannel> all =
-                            channels == null ? ConcurrentHashMap.newKeySet() : channels;
-                    all.add(channel);
-                    return all;
-                });
+        producers.heartbeat(member, heartbeat, isRelayed);
         watch(channel);
     }
 
@@ -173,24 +116,7 @@ public final class Sessions {
         }
     }
 
-    /**
-     * Registers a client that can receive replies. Its first request can arrive up to 30 s before
-     * its first heartbeat. Called on the connection's I/O thread.
-     */
-    public void requester(String clientId, RemotingChannel channel) {
-        checkId("client id", clientId);
-        if (requesters.get(clientId) != channel && requesters.size() < GROUPS_MAX) {
-            requesters.put(clientId, channel);
-            watch(channel);
-        }
-    }
-
-    /** Returns the connection of a client that can receive replies, or null if there is none. */
-    public @Nullable RemotingChannel requester(String clientId) {
-        return requesters.get(clientId);
-    }
-
-    private static void checkId(String kind, String id) {
+    static void checkId(String kind, String id) {
         if (id.length() > ID_CHARS_MAX) {
             throw new WireException(
                     ResponseCode.INVALID_PARAMETER,
@@ -200,7 +126,8 @@ public final class Sessions {
 
     private void checkSize(HeartbeatData heartbeat) {
         int groups = heartbeat.consumers().size() + heartbeat.producerGroups().size();
-        if (groups > GROUPS_PER_CLIENT_MAX || consumers.size() + producers.size() > GROUPS_MAX) {
+        if (groups > GROUPS_PER_CLIENT_MAX
+                || consumers.size() + producers.groupCount() > GROUPS_MAX) {
             throw new WireException(ResponseCode.SYSTEM_BUSY, "too many groups");
         }
         checkId("client id", heartbeat.clientId());
@@ -298,7 +225,7 @@ public final class Sessions {
      */
     void unregister(String clientId, @Nullable String producer, @Nullable String consumer) {
         if (producer != null) {
-            removeProducers(producer, member -> member.clientId().equals(clientId));
+            producers.unregister(clientId, producer);
         }
         if (consumer != null) {
             returning.settled(consumer, clientId);
@@ -310,24 +237,14 @@ public final class Sessions {
     }
 
     private void disconnected(RemotingChannel channel) {
-        requesters.values().removeIf(each -> each == channel);
+
         consumers.forEach(
                 (group, session) -> {
                     if (session.remove(channel)) {
                         changed(group);
                     }
                 });
-        for (String group : producers.keySet()) {
-            removeProducers(group, member -> member.channel() == channel);
-        }
-        for (String group : senders.keySet()) {
-            senders.computeIfPresent(
-                    group,
-                    (name, channels) -> {
-                        channels.remove(channel);
-                        return channels.isEmpty() ? null : channels;
-                    });
-        }
+        producers.disconnected(channel);
     }
 
     /** Removes the members that have not sent a heartbeat for two minutes. */
@@ -342,24 +259,15 @@ public final class Sessions {
                     }
                 });
         resets.expire(consumers::containsKey);
-        for (String group : producers.keySet()) {
-            removeProducers(group, member -> member.seenNs() - since < 0);
-        }
+        producers.removeUnseenSince(since);
     }
 
     /** Raises an alarm for each limit that is nearly reached. */
     public void reportLimits(ReplicaAlarms alarms) {
-        GROUPS.report(Math.max(consumers.size() + producers.size(), senders.size()), alarms);
+        GROUPS.report(
+                Math.max(consumers.size() + producers.groupCount(), producers.sendingGroupCount()),
+                alarms);
         resets.reportLimits(alarms);
-    }
-
-    private void removeProducers(String group, Predicate<Member> condition) {
-        producers.computeIfPresent(
-                group,
-                (name, members) -> {
-                    members.values().removeIf(condition);
-                    return members.isEmpty() ? null : members;
-                });
     }
 
     private void changed(String group) {
@@ -462,6 +370,10 @@ public final class Sessions {
         }
     }
 
+    public ProducerSessions producerSessions() {
+        return producers;
+    }
+
     public PendingOffsetResets resets() {
         return resets;
     }
@@ -492,39 +404,6 @@ public final class Sessions {
                 .map(Map.Entry::getKey)
                 .sorted()
                 .toList();
-    }
-
-    /** Returns the producer groups that have members. */
-    public Set<String> producerGroups() {
-        return Set.copyOf(producers.keySet());
-    }
-
-    public Collection<Member> producers(String group) {
-        return List.copyOf(producers.getOrDefault(group, Map.of()).values());
-    }
-
-    /**
-     * Returns the connection of a producer group's member, chosen round robin, or null if none is
-     * connected.
-     */
-    public @Nullable RemotingChannel producer(String group) {
-        List<RemotingChannel> open =
-                producers(group).stream()
-                        .map(Member::channel)
-                        .filter(RemotingChannel::isOpen)
-                        .toList();
-        if (open.isEmpty()) {
-            // No member is connected, so fall back to connections that have only sent messages.
-            // They are the second choice because RocketMQ's proxy ignores transaction checks on
-            // them.
-            open =
-                    senders.getOrDefault(group, Set.of()).stream()
-                            .filter(RemotingChannel::isOpen)
-                            .toList();
-        }
-        return open.isEmpty()
-                ? null
-                : open.get(Math.floorMod(roundRobin.getAndIncrement(), open.size()));
     }
 
     /** Logs the result of creating a consumer group. The next heartbeat retries a failure. */
