@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * JVM's process group and can outlive it, but they inherit its environment. Not thread-safe.
  */
 final class Descendants {
-    private static final String VARIABLE = "WAYSTATION_TEST_JOB";
+    private static final String VARIABLE = "QUALIFICATION_JOB";
     private static final Pattern NODE =
             Pattern.compile("\0io\\.waystation\\.launcher\\.Main\0(.*\0)?run\0");
 
