@@ -15,6 +15,7 @@ import org.apache.rocketmq.client.producer.LocalTransactionState;
 import org.apache.rocketmq.client.producer.TransactionListener;
 import org.apache.rocketmq.client.producer.TransactionMQProducer;
 import org.apache.rocketmq.client.producer.selector.SelectMessageQueueByHash;
+import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.junit.jupiter.api.AfterEach;
@@ -44,6 +45,8 @@ class MessageKindsTest {
         producer.start();
         consumer = new DefaultMQPushConsumer(test.getTestMethod().get().getName());
         consumer.setNamesrvAddr(broker.nameServers());
+        // By default, a new group would skip a message that is sent before it has its queues.
+        consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
         consumer.subscribe("orders", "*");
     }
 
