@@ -48,7 +48,7 @@ final class ConsumerConsoleTest {
 
             skipThree(browser);
             browser.until("the message behind them", () -> consumed.contains("good"));
-            browser.go("/");
+            browser.go("/groups/details?name=billing");
             browser.seeText("body", "Pending dead letters of consumer group billing: 3");
             browser.picture("consumer-alarm");
             isRepaired.set(true);

@@ -67,10 +67,20 @@ record Release(Path tree) {
             execute(new ProcessBuilder("tar", "-xf", archive, "-C", source.toString()));
             if (!Files.readString(source.resolve("pom.xml")).contains("<id>quick</id>")) {
                 removeChecks(source);
+            } else {
+                keepClassPaths(source);
             }
             Files.createFile(extracted);
         }
         return source;
+    }
+
+    /** Makes a quick build write the class paths from which the packages' javadoc is generated. */
+    private static void keepClassPaths(Path source) throws IOException {
+        Path pom = source.resolve("pom.xml");
+        Files.writeString(
+                pom,
+                Files.readString(pom).replaceAll("<skip>[^<]*</skip>(\\s*<outputFile>)", "$1"));
     }
 
     /** Removes the static checks and a dependency on test code from a release without -Dquick. */
