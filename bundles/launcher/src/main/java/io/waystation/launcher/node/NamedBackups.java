@@ -1,12 +1,15 @@
 package io.waystation.launcher.node;
 
 import io.waystation.spi.GroupName;
+import io.waystation.spi.store.BackupAttachments;
 import io.waystation.spi.store.BackupOrigin;
 import io.waystation.spi.store.BackupSettings;
 import io.waystation.spi.store.BackupSource;
 import io.waystation.store.lmdb.backup.Backup;
 import io.waystation.store.lmdb.backup.BackupSet;
 
+import java.io.IOException;
+import java.nio.channels.Channels;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -60,6 +63,15 @@ record NamedBackups(List<Path> directories, List<Path> bases, String passphrase)
                         _ ->
                                 StoredBackups.reportingErrors(
                                         () -> BackupSettings.read(file, passphrase)));
+    }
+
+    @Override
+    public void fetchAttachments(Path file) throws IOException {
+        Path source = directories.getFirst().resolve(BackupAttachments.IN_BACKUP);
+        if (Files.exists(source)) {
+            BackupAttachments.write(
+                    file, channel -> Files.copy(source, Channels.newOutputStream(channel)));
+        }
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.waystation.launcher.home.StartException;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.file.DurableFiles;
+import io.waystation.spi.store.BackupAttachments;
 import io.waystation.spi.store.BackupOrigin;
 import io.waystation.spi.store.BackupSettings;
 import io.waystation.spi.store.BackupSource;
@@ -276,6 +277,9 @@ public record Restore(Home home, Settings settings, List<RestoredGroup> unlisted
                 Directories.delete(scratch);
             }
             stageState(draft.content(), saved);
+            if (saved != null) {
+                source.fetchAttachments(draft.content().resolve(BackupAttachments.PENDING));
+            }
             installer.decideDraft(isClustered());
         } finally {
             Directories.delete(draft.data());

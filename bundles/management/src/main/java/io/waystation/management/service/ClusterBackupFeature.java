@@ -1,7 +1,5 @@
 package io.waystation.management.service;
 
-import io.waystation.spi.site.DisasterRecovery;
-import io.waystation.spi.site.SiteConfigurations;
 import io.waystation.controller.KeyValues;
 import io.waystation.management.Change;
 import io.waystation.management.ManagementException;
@@ -19,6 +17,7 @@ import io.waystation.management.core.state.LocalBroker;
 import io.waystation.management.monitoring.prometheus.Monitoring;
 import io.waystation.management.recovery.backup.BackupRuns;
 import io.waystation.management.recovery.backup.NodeExports;
+import io.waystation.management.recovery.backup.ScratchSpace;
 import io.waystation.management.recovery.backup.cluster.BackupNode;
 import io.waystation.management.recovery.backup.cluster.ClusterBackupService;
 import io.waystation.management.recovery.backup.cluster.ClusterBackups;
@@ -28,12 +27,14 @@ import io.waystation.management.recovery.backup.cluster.RunHistory;
 import io.waystation.management.recovery.backup.cluster.StandaloneGroups;
 import io.waystation.management.recovery.backup.repository.BackupTarget;
 import io.waystation.management.recovery.restore.RestoreAgent;
+import io.waystation.management.recovery.transfer.Attachments;
 import io.waystation.management.recovery.transfer.SettingsBackup;
+import io.waystation.spi.site.DisasterRecovery;
+import io.waystation.spi.site.SiteConfigurations;
 import io.waystation.spi.store.BackupSettings;
 import io.waystation.spi.store.RestoredGroup;
 import io.waystation.spi.text.Text;
 import io.waystation.spi.transport.NodeTransport;
-
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -89,12 +90,17 @@ final class ClusterBackupFeature implements ManagementFeature {
                         ? new StandaloneGroups(reader, broker, self.id())::read
                         : () -> reader.read().groups(),
                 target -> captureControllerState(node.get(SettingsBackup.class), target),
+                node.get(Attachments.class),
+                node.get(ScratchSpace.class),
                 node.get(Duty.class)::isOnDuty,
                 () ->
                         Files.exists(self.data().resolve(BackupSettings.PENDING))
                                 || Files.exists(self.data().resolve(RestoredGroup.PENDING)),
                 RestoreAgent::isStaging,
-                new OutdatedMirrors(node.get(SiteConfigurations.class), node.dynamic(DisasterRecovery.class))::contains,
+                new OutdatedMirrors(
+                                node.get(SiteConfigurations.class),
+                                node.dynamic(DisasterRecovery.class))
+                        ::contains,
                 run -> auditBackup(node.get(ActionGuard.class), run),
                 node.get(InstantSource.class));
     }

@@ -4,7 +4,9 @@ import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.management.core.state.LocalSettings;
 import io.waystation.management.core.state.PeriodicRefresh;
 import io.waystation.management.recovery.site.LinkSetup;
+import io.waystation.management.recovery.transfer.Attachments;
 import io.waystation.management.recovery.transfer.SettingsBackup;
+import io.waystation.spi.store.BackupAttachments;
 import io.waystation.spi.store.BackupSettings;
 import io.waystation.spi.store.RestoredGroup;
 import io.waystation.spi.store.StagedRestore;
@@ -69,6 +71,7 @@ public final class DataProtection {
         // A staged restore needs the management service to learn whether it was decided, and
         // node backups need its scheduler.
         if (isRestoring()
+                || Files.exists(data.resolve(BackupAttachments.PENDING))
                 || Files.exists(new StagedRestore(data).directory())
                 || !settings.backup_directory().isEmpty()) {
             poller.start();
@@ -91,6 +94,7 @@ public final class DataProtection {
                 .services()
                 .get(SettingsBackup.class)
                 .importPending(transport.features().clusterId());
+        management.services().get(Attachments.class).importPending(!isRestoring());
     }
 
     @Deactivate

@@ -1,6 +1,10 @@
 package io.waystation.management.service;
 
+import io.waystation.management.cluster.plugin.rollout.NodePlugins;
+import io.waystation.management.cluster.plugin.rollout.PluginTransfer;
 import io.waystation.management.cluster.rules.NodeRules;
+import io.waystation.management.core.audit.AuditStore;
+import io.waystation.management.core.audit.AuditTransfer;
 import io.waystation.management.core.feature.LocalNode;
 import io.waystation.management.core.feature.ManagementFeature;
 import io.waystation.management.core.feature.NodeServices;
@@ -8,13 +12,13 @@ import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.management.core.state.Controller;
 import io.waystation.management.core.state.KeyValueCache;
 import io.waystation.management.core.state.LocalSettings;
+import io.waystation.management.recovery.transfer.Attachments;
 import io.waystation.management.recovery.transfer.SettingsBackup;
 import io.waystation.management.recovery.transfer.StateCapture;
 import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.site.SiteConfigurations;
 import io.waystation.spi.topology.ClusterTopology;
 import io.waystation.spi.transport.NodeTransport;
-
 
 import java.nio.file.Path;
 import java.util.List;
@@ -39,7 +43,9 @@ final class TransferFeature implements ManagementFeature {
                         node.get(ClusterTopology.class),
                         node.get(SiteConfigurations.class),
                         node.get(NodeCalls.class),
-                        node.get(LocalSettings.class), node.dynamic(NodeRules.class), data);
+                        node.get(LocalSettings.class),
+                        node.dynamic(NodeRules.class),
+                        data);
         SettingsBackup backup =
                 node.add(
                         new SettingsBackup(
@@ -51,5 +57,12 @@ final class TransferFeature implements ManagementFeature {
                                 node.get(Management.Settings.class).backup_passphraseFile()));
         backup.applyPendingLocally(node.get(ClusterFeatures.class).clusterId());
         node.alarms(backup.alarms());
+        Attachments attachments =
+                node.add(
+                        new Attachments(
+                                new PluginTransfer(node.get(NodePlugins.class), store),
+                                new AuditTransfer(node.get(AuditStore.class)),
+                                data));
+        node.alarms(attachments.alarms());
     }
 }

@@ -4,6 +4,7 @@ import io.waystation.spi.GroupName;
 
 import org.osgi.annotation.versioning.ProviderType;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -28,6 +29,12 @@ public interface BackupSource extends AutoCloseable {
 
     /** Returns the users and settings, or empty if the backup has none. */
     Optional<BackupSettings> settings();
+
+    /**
+     * Durably copies the {@link BackupAttachments} to a file, if the backup has them. It does not
+     * verify them.
+     */
+    void fetchAttachments(Path file) throws IOException;
 
     /**
      * Returns a local directory with the backup of a group.

@@ -155,7 +155,7 @@ public final class AuditStore {
      * @throws ManagementException INVALID if a record was altered or does not chain to the records
      *     copied earlier
      */
-    void copy(List<AuditRecord> records) {
+    synchronized void copy(List<AuditRecord> records) {
         AuditRecord last = last(records.getFirst().log()).orElse(null);
         if (last == null && records.getFirst().number() > 1) {
             begin(records.getFirst());

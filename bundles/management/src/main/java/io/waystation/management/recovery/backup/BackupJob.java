@@ -2,10 +2,12 @@ package io.waystation.management.recovery.backup;
 
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.recovery.transfer.Attachments;
 import io.waystation.management.recovery.transfer.SettingsBackup;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.store.BackupArchive;
+import io.waystation.spi.store.BackupAttachments;
 import io.waystation.spi.store.BackupProgress;
 import io.waystation.spi.store.BackupSets;
 import io.waystation.spi.store.BackupSummary;
@@ -37,7 +39,11 @@ final class BackupJob {
 
     /** The services that write a backup. */
     record Services(
-            GroupBackups groups, BackupArchive archive, BackupSets sets, SettingsBackup settings) {}
+            GroupBackups groups,
+            BackupArchive archive,
+            BackupSets sets,
+            SettingsBackup settings,
+            Attachments attachments) {}
 
     /**
      * The result of backing up one group.
@@ -138,6 +144,13 @@ final class BackupJob {
                             group));
         }
         services.settings().addTo(directory).map(Text::plain).ifPresent(found::add);
+        if (group.equals(groups.getLast()) && services.attachments().isEnabled()) {
+            try {
+                services.attachments().write(directory.resolve(BackupAttachments.IN_BACKUP));
+            } catch (IOException e) {
+                found.add(Attachments.lackWarning(e));
+            }
+        }
         return new Written(summary, found);
     }
 }

@@ -8,6 +8,7 @@ import io.waystation.management.core.auth.ActionGuard;
 import io.waystation.management.core.state.KeyValueCache;
 import io.waystation.management.core.state.LocalBroker;
 import io.waystation.management.recovery.backup.BackupRun.Kind;
+import io.waystation.management.recovery.transfer.Attachments;
 import io.waystation.management.recovery.transfer.SettingsBackup;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.WaystationException;
@@ -49,6 +50,7 @@ public final class BackupRuns implements AutoCloseable {
     private final InstantSource clock;
     private final NodeRunFile history;
     private final SettingsBackup settings;
+    private final Attachments attachments;
     private final ScratchSpace scratch;
     private final BackupLocationAlarm location;
     private final ExecutorService thread =
@@ -71,8 +73,17 @@ public final class BackupRuns implements AutoCloseable {
         }
     }
 
-    BackupRuns(Path data, SettingsBackup settings, ScratchSpace scratch, LocalBroker broker, ActionGuard guard, KeyValueCache shared, InstantSource clock) {
+    BackupRuns(
+            Path data,
+            SettingsBackup settings,
+            Attachments attachments,
+            ScratchSpace scratch,
+            LocalBroker broker,
+            ActionGuard guard,
+            KeyValueCache shared,
+            InstantSource clock) {
         this.settings = settings;
+        this.attachments = attachments;
         this.scratch = scratch;
         history = new NodeRunFile(data);
         this.broker = broker;
@@ -168,7 +179,11 @@ public final class BackupRuns implements AutoCloseable {
         BackupJob job =
                 new BackupJob(
                         new BackupJob.Services(
-                                service(), archive(), broker.service(BackupSets.class), settings),
+                                service(),
+                                archive(),
+                                broker.service(BackupSets.class),
+                                settings,
+                                attachments),
                         groups,
                         directory,
                         base);

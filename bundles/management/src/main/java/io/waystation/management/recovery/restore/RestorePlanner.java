@@ -57,6 +57,7 @@ final class RestorePlanner {
     private final BackupChoice choice;
     private final ClusterState former;
     private final RestoredSettings settings;
+    private final boolean restoresAttachments;
     private final GroupReader.Reading current;
     private final Topology topology;
     private final Collection<NodeInfo> nodes;
@@ -95,6 +96,8 @@ final class RestorePlanner {
             BackupSettings saved = catalog.settings(choice.backup().id());
             former = ClusterState.in(saved);
             settings = new RestoredSettings(saved, former, keepsAccounts, notes);
+            restoresAttachments =
+                    settings.restoresAttachments(catalog.hasAttachments(choice.backup().id()));
         } catch (WaystationException e) {
             throw new ManagementException(Reason.INVALID, Text.of(e), e);
         }
@@ -162,7 +165,8 @@ final class RestorePlanner {
                             promotionMin(),
                             new BackupSettings(imported, configuration, ""),
                             tls,
-                            files.getOrDefault(name, Map.of()));
+                            files.getOrDefault(name, Map.of()),
+                            restoresAttachments);
                 });
     }
 

@@ -3,6 +3,7 @@ package io.waystation.management.recovery.restore;
 import io.waystation.controller.Configuration;
 import io.waystation.controller.DocumentType;
 import io.waystation.controller.options.ConfigurationCatalogue;
+import io.waystation.management.cluster.plugin.rollout.OptionalPlugin;
 import io.waystation.management.cluster.settings.GroupDefaults;
 import io.waystation.management.core.state.SecretEntries;
 import io.waystation.management.core.state.SecretFeature;
@@ -134,6 +135,14 @@ final class RestoredSettings {
                             "RESTORE_SCHEDULE",
                             "The backup's schedule and target apply afterwards"));
         }
+        // The restored controller starts empty, which would uninstall the optional plugins.
+        select(current, DocumentType.OPTIONAL_PLUGIN.key())
+                .forEach(
+                        (key, value) -> {
+                            if (value.equals(OptionalPlugin.INSTALLED)) {
+                                values.put(SettingsBackup.INSTALLED + key, value);
+                            }
+                        });
         // They do not depend on whose accounts apply.
         values.putAll(select(saved.values(), DocumentType.BRIDGES.key()));
         if (BridgeSection.hasBridges(saved.values())) {
@@ -202,6 +211,24 @@ final class RestoredSettings {
         Map<String, String> selected = new TreeMap<>(values);
         selected.keySet().removeIf(key -> !key.startsWith(prefix));
         return selected;
+    }
+
+    /** Returns whether to restore the plugins and the audit log, if the backup has them. */
+    boolean restoresAttachments(boolean exist) {
+        // A plugin runs with all rights, so it needs as much trust as the backup's accounts.
+        if (exist) {
+            notes.add(
+                    keepsAccounts
+                            ? Text.of(
+                                    "RESTORE_ATTACHMENTS_SKIPPED",
+                                    "The backup's plugins and audit log are not restored, because"
+                                            + " the current accounts stay")
+                            : Text.of(
+                                    "RESTORE_ATTACHMENTS",
+                                    "The backup's plugins that this cluster lacks are installed,"
+                                            + " and its audit log is added to the current one"));
+        }
+        return exist && !keepsAccounts;
     }
 
     /** Returns the TLS state to install, or an empty string to keep the current one. */

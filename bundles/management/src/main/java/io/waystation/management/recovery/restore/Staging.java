@@ -12,6 +12,7 @@ import io.waystation.spi.Check;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.file.DurableFiles;
+import io.waystation.spi.store.BackupAttachments;
 import io.waystation.spi.store.BackupProgress;
 import io.waystation.spi.store.BackupRestores;
 import io.waystation.spi.store.BackupSettings;
@@ -204,6 +205,10 @@ final class Staging implements AutoCloseable {
                                         progress);
                 LOG.info("Staged group {} up to position {}", group.name(), position);
                 delete(scratch);
+            }
+            if (order.hasAttachments()) {
+                catalog.fetchAttachments(
+                        order.plan().backup(), files.content().resolve(BackupAttachments.PENDING));
             }
         }
     }

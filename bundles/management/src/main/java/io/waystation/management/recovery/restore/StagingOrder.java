@@ -22,6 +22,7 @@ import java.util.stream.Collectors;
  * @param settings the key-values and configuration that the restored cluster imports
  * @param tls the TLS state to install; empty to keep the current one
  * @param files the {@link NodeFiles} to install
+ * @param hasAttachments whether to restore the backup's plugins and audit log
  */
 record StagingOrder(
         RestoreRecord restore,
@@ -33,7 +34,8 @@ record StagingOrder(
         int promotionMin,
         BackupSettings settings,
         String tls,
-        Map<String, String> files) {
+        Map<String, String> files,
+        boolean hasAttachments) {
     /** Returns the topology of the restored cluster, which keeps the nodes of the current one. */
     Topology topology(Topology current) {
         Map<GroupName, GroupDefinition> groups = new TreeMap<>();

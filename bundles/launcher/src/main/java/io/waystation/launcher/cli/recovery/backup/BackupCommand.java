@@ -225,6 +225,7 @@ public final class BackupCommand extends CommandGroup {
             }
             System.out.print(json ? table.json() : table.text());
             SourceOptions.printWarnings(source);
+            from.verifyAttachments(source);
         }
     }
 

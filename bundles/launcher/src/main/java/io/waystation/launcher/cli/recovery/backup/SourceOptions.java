@@ -1,10 +1,12 @@
 package io.waystation.launcher.cli.recovery.backup;
 
 import io.waystation.launcher.home.Logging;
+import io.waystation.launcher.home.StartException;
 import io.waystation.launcher.node.Restore;
 import io.waystation.launcher.node.ScratchDirectory;
 import io.waystation.launcher.node.StoredBackups;
 import io.waystation.launcher.text.ControlCharacters;
+import io.waystation.spi.store.BackupAttachments;
 import io.waystation.spi.store.BackupOrigin;
 import io.waystation.spi.store.BackupSource;
 
@@ -13,12 +15,16 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.zip.ZipException;
 
 /** The arguments with which an offline command names a backup. */
 final class SourceOptions extends TargetAccess {
@@ -86,6 +92,25 @@ final class SourceOptions extends TargetAccess {
             }
         }
         return verified;
+    }
+
+    /** Verifies the backup's plugins and audit log, if it has them. */
+    void verifyAttachments(BackupSource source) throws IOException {
+        try (ScratchDirectory download = new ScratchDirectory(scratch)) {
+            Path file =
+                    Files.createDirectories(download.path()).resolve(BackupAttachments.IN_BACKUP);
+            source.fetchAttachments(file);
+            if (Files.exists(file)) {
+                BackupAttachments.verify(file);
+            }
+        } catch (ZipException | EOFException e) {
+            throw new StartException(
+                    "The plugins and the audit log in "
+                            + source.id()
+                            + " are damaged. Its messages and settings can be restored without"
+                            + " them",
+                    e);
+        }
     }
 
     static void printWarnings(BackupSource source) {

@@ -67,6 +67,19 @@ final class JarStore {
         return directory.resolve(sha256);
     }
 
+    /** Returns the complete jars. */
+    List<Path> list() throws IOException {
+        if (Files.notExists(directory)) {
+            return List.of();
+        }
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.filter(
+                            file -> SHA256.matcher(String.valueOf(file.getFileName())).matches())
+                    .sorted()
+                    .toList();
+        }
+    }
+
     /** Stores a jar, unless its content differs from the hash. */
     void put(String sha256, DurableFiles.Content content) {
         Path target = path(sha256);

@@ -18,7 +18,9 @@ public enum OptionalPlugin {
     MIGRATION_JMS("migration-jms", "/bridge", DocumentType.BRIDGES),
     PROTOCOL_HTTP("protocol-http", null, null);
 
-    private static final String INSTALLED = "installed";
+    /** The value of the document of a plugin that is installed. */
+    public static final String INSTALLED = "installed";
+
     private static final String REMOVED = "removed";
 
     private final String symbolicName;
@@ -34,7 +36,8 @@ public enum OptionalPlugin {
         this.state = state;
     }
 
-    static Optional<OptionalPlugin> named(String name) {
+    /** Returns the plugin with a symbolic name. */
+    public static Optional<OptionalPlugin> named(String name) {
         return Stream.of(values()).filter(each -> each.symbolicName.equals(name)).findFirst();
     }
 

@@ -117,6 +117,19 @@ record PluginCatalog(
                 rollout);
     }
 
+    /** Adds a plugin from a backup, unless one of its name is installed or being removed. */
+    PluginCatalog withRestored(PluginRelease release) {
+        boolean isKnown =
+                find(release.name()).isPresent()
+                        || removals.stream().anyMatch(each -> each.name().equals(release.name()));
+        return isKnown
+                ? this
+                : new PluginCatalog(
+                        Stream.concat(plugins.stream(), Stream.of(release)).toList(),
+                        removals,
+                        rollout);
+    }
+
     /** Records that a node has deleted a plugin. */
     PluginCatalog removed(String name, String node) {
         Stream<Removal> next =

@@ -78,6 +78,10 @@ public final class SharedJars {
         }
     }
 
+    JarStore store() {
+        return store;
+    }
+
     void deleteAll() throws IOException {
         store.deleteAll();
     }

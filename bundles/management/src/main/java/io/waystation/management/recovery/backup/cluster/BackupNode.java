@@ -8,9 +8,11 @@ import io.waystation.management.core.outbound.Outbound;
 import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.management.core.state.KeyValueCache;
 import io.waystation.management.core.state.LocalBroker;
+import io.waystation.management.recovery.backup.ScratchSpace;
 import io.waystation.management.recovery.backup.repository.BackupRepository;
 import io.waystation.management.recovery.backup.repository.BackupTarget;
 import io.waystation.management.recovery.backup.repository.Series;
+import io.waystation.management.recovery.transfer.Attachments;
 import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.transport.NodeTransport;
 
@@ -44,6 +46,8 @@ public record BackupNode(
         String clusterName,
         Supplier<List<BrokerGroup>> groups,
         Function<BackupTarget, byte[]> controllerState,
+        Attachments attachments,
+        ScratchSpace scratch,
         BooleanSupplier isOnDuty,
         BooleanSupplier isRestoring,
         Predicate<KeyValues> isStaging,

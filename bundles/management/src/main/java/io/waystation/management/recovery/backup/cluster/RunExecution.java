@@ -8,16 +8,24 @@ import io.waystation.management.core.connect.BrokerGroup;
 import io.waystation.management.core.connect.Replica;
 import io.waystation.management.recovery.backup.LastBackups;
 import io.waystation.management.recovery.backup.repository.BackupRepository;
+import io.waystation.management.recovery.backup.repository.Blob;
 import io.waystation.management.recovery.backup.repository.ClusterBackup;
+import io.waystation.management.recovery.backup.repository.DirectoryTrees;
 import io.waystation.management.recovery.backup.repository.GroupCopy;
 import io.waystation.management.recovery.backup.repository.Pruning;
 import io.waystation.management.recovery.backup.repository.Series;
+import io.waystation.management.recovery.transfer.Attachments;
 import io.waystation.spi.WaystationException;
+import io.waystation.spi.store.BackupAttachments;
 import io.waystation.spi.text.Text;
 
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -160,6 +168,7 @@ final class RunExecution {
         failures.forEach(
                 (group, failure) ->
                         warnings.add(Text.concat(keepPrevious(series, base, group), failure)));
+        List<Blob> attachments = attach(series, warnings);
         update(RunLedger::isRunning, ledger -> ledger, _ -> Map.of());
         return series.complete(
                 run.id(),
@@ -167,7 +176,28 @@ final class RunExecution {
                 run.startedMs(),
                 List.copyOf(copies.values()),
                 warnings,
-                controllerState);
+                controllerState,
+                attachments);
+    }
+
+    /**
+     * Stores the plugins and the audit log. A local failure costs only them, and adds a warning.
+     */
+    private @Nullable List<Blob> attach(Series series, List<Text> warnings) {
+        if (!node.attachments().isEnabled()) {
+            return null;
+        }
+        Path directory = node.scratch().newDirectory();
+        try {
+            Path file = Files.createDirectories(directory).resolve(BackupAttachments.IN_BACKUP);
+            node.attachments().write(file);
+            return series.addFile(run.id(), file);
+        } catch (IOException e) {
+            warnings.add(Attachments.lackWarning(e));
+            return null;
+        } finally {
+            DirectoryTrees.discard(directory);
+        }
     }
 
     /**

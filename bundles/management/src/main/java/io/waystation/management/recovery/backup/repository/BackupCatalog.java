@@ -7,6 +7,7 @@ import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.store.BackupArchive;
+import io.waystation.spi.store.BackupAttachments;
 import io.waystation.spi.store.BackupLog;
 import io.waystation.spi.store.BackupOrigin;
 import io.waystation.spi.store.BackupParts;
@@ -17,13 +18,16 @@ import io.waystation.spi.store.StoredBackup;
 import io.waystation.spi.text.Text;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.nio.channels.Channels;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
@@ -229,6 +233,34 @@ public final class BackupCatalog implements AutoCloseable {
                             id,
                             e)
                     .causedBy(e);
+        }
+    }
+
+    /** Returns whether a backup has the file with the plugins and the audit log. */
+    public boolean hasAttachments(String id) {
+        return AvailableBackup.isNodeBackup(id)
+                ? Files.exists(Path.of(id, BackupAttachments.IN_BACKUP))
+                : repository.find(id).attachments() != null;
+    }
+
+    /**
+     * Durably copies a backup's plugins and audit log to a file, if it has them. Damage does not
+     * fail the copy, because it must not prevent the restore of the messages. The reader of the
+     * file detects it.
+     */
+    public void fetchAttachments(String id, Path file) throws IOException {
+        if (hasAttachments(id)) {
+            BackupAttachments.write(
+                    file, channel -> copyAttachments(id, Channels.newOutputStream(channel)));
+        }
+    }
+
+    private void copyAttachments(String id, OutputStream out) throws IOException {
+        if (AvailableBackup.isNodeBackup(id)) {
+            Files.copy(Path.of(id, BackupAttachments.IN_BACKUP), out);
+        } else {
+            ClusterBackup backup = repository.find(id);
+            repository.copy(backup, Objects.requireNonNull(backup.attachments()), out);
         }
     }
 

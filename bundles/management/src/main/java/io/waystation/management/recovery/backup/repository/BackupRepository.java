@@ -7,6 +7,8 @@ import io.waystation.management.core.outbound.Outbound;
 import io.waystation.spi.store.BackupProgress;
 import io.waystation.spi.text.Text;
 
+import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -163,6 +165,18 @@ public final class BackupRepository implements AutoCloseable {
         return seriesOf(id)
                 .manifest(id.substring(id.indexOf('/') + 1))
                 .orElseThrow(() -> new ManagementException(Reason.NOT_FOUND, missing(id)));
+    }
+
+    /** Writes a backup's blobs to a stream up to the first damaged one. */
+    void copy(ClusterBackup backup, List<Blob> blobs, OutputStream out) throws IOException {
+        Series series = seriesOf(backup.id());
+        for (Blob blob : blobs) {
+            Optional<byte[]> content = series.read(blob);
+            if (content.isEmpty()) {
+                return;
+            }
+            out.write(content.get());
+        }
     }
 
     /** Returns the controller's state as it was passed to {@link Series#complete}. */

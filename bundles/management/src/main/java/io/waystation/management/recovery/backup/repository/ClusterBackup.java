@@ -2,6 +2,8 @@ package io.waystation.management.recovery.backup.repository;
 
 import io.waystation.spi.text.Text;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -15,6 +17,8 @@ import java.util.Optional;
  *     backup, or none
  * @param controller the controller's state
  * @param warnings what the backup may lack; empty if every group was confirmed to be current
+ * @param attachments the parts of the file with the plugins and the audit log; null if the backup
+ *     has none
  */
 public record ClusterBackup(
         String id,
@@ -24,7 +28,8 @@ public record ClusterBackup(
         boolean isEncrypted,
         List<GroupCopy> groups,
         Blob controller,
-        List<Text> warnings) {
+        List<Text> warnings,
+        @Nullable List<Blob> attachments) {
     public ClusterBackup {
         Objects.requireNonNull(controller);
         groups = List.copyOf(groups);

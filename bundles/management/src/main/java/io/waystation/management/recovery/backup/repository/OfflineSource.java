@@ -14,6 +14,7 @@ import io.waystation.spi.text.Text;
 
 import org.jspecify.annotations.Nullable;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -103,6 +104,15 @@ public final class OfflineSource implements BackupSource {
     public Optional<BackupSettings> settings() {
         return Optional.of(translating(() -> catalog.settings(id())))
                 .filter(saved -> !saved.equals(BackupCatalog.NO_SETTINGS));
+    }
+
+    @Override
+    public void fetchAttachments(Path file) throws IOException {
+        try {
+            catalog.fetchAttachments(id(), file);
+        } catch (ManagementException e) {
+            throw new WaystationException(WaystationException.Category.ERROR, e.getMessage(), e);
+        }
     }
 
     @Override

@@ -11,9 +11,13 @@ import io.waystation.spi.text.Text;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -137,7 +141,8 @@ public final class Series {
             long startedMs,
             List<GroupCopy> groups,
             List<Text> failures,
-            byte[] controllerState) {
+            byte[] controllerState,
+            @Nullable List<Blob> attachments) {
         ClusterBackup backup =
                 new ClusterBackup(
                         name + "/" + run,
@@ -152,7 +157,8 @@ public final class Series {
                                         groups.stream()
                                                 .filter(copy -> !copy.isConfirmed())
                                                 .map(Series::warning))
-                                .toList());
+                                .toList(),
+                        attachments);
         Set<String> needed = new HashSet<>();
         if (!collectBlobs(backup, needed)
                 || !names("data").collect(Collectors.toSet()).containsAll(needed)) {
@@ -185,6 +191,10 @@ public final class Series {
     boolean collectBlobs(ClusterBackup backup, Set<String> names) {
         boolean isComplete = true;
         names.add(backup.controller().name());
+        Stream.ofNullable(backup.attachments())
+                .flatMap(List::stream)
+                .map(Blob::name)
+                .forEach(names::add);
         for (GroupCopy copy : backup.groups()) {
             names.add(copy.index().name());
             Optional<GroupIndex> index = index(copy);
@@ -207,6 +217,19 @@ public final class Series {
         return read(copy.index())
                 .flatMap(json -> parse(json, GroupIndex.class))
                 .filter(index -> index.blobs().mapToLong(Blob::bytes).sum() == copy.bytes());
+    }
+
+    /** Stores a file as new blobs. */
+    public List<Blob> addFile(String run, Path file) throws IOException {
+        List<Blob> blobs = new ArrayList<>();
+        try (InputStream in = Files.newInputStream(file)) {
+            for (byte[] part = in.readNBytes(GroupUpload.BLOB_BYTES_MAX);
+                    part.length > 0;
+                    part = in.readNBytes(GroupUpload.BLOB_BYTES_MAX)) {
+                blobs.add(add(run, part));
+            }
+        }
+        return blobs;
     }
 
     /** Stores a new blob, and verifies it by reading it back. */

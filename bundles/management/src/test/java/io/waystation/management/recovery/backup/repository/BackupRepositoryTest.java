@@ -77,6 +77,25 @@ final class BackupRepositoryTest {
     }
 
     @Test
+    void pruningKeepsTheAttachmentsOfAKeptBackup() throws IOException {
+        Series series = series(CLUSTER, "");
+        Path file = Files.write(Files.createTempFile(scratch, "attachments", ""), bytes("plugins"));
+        List<Blob> blobs = series.addFile(run(1), file);
+        series.complete(
+                run(1),
+                "C",
+                1,
+                List.of(upload(series, 1, true, bytes("a"))),
+                List.of(),
+                bytes("controller"),
+                blobs);
+
+        Pruning.plan(series, run(2), 1).execute();
+
+        assertArrayEquals(bytes("plugins"), series.read(blobs.getFirst()).orElseThrow());
+    }
+
+    @Test
     void damageToTheBaseDoesNotSpread() throws IOException {
         Series series = series(CLUSTER, "");
         ClusterBackup first = backUp(series, 1, true, bytes("segment"));
@@ -242,7 +261,8 @@ final class BackupRepositoryTest {
                 number,
                 List.of(copy),
                 List.of(Text.plain(failure)),
-                bytes("controller"));
+                bytes("controller"),
+                null);
     }
 
     @Test
@@ -270,7 +290,9 @@ final class BackupRepositoryTest {
                                 .name());
         assertFails(
                 "are missing",
-                () -> series.complete(run(1), "C", 1, List.of(copy), List.of(), bytes("state")));
+                () ->
+                        series.complete(
+                                run(1), "C", 1, List.of(copy), List.of(), bytes("state"), null));
         assertEquals(List.of(), series.runs());
     }
 
@@ -396,7 +418,8 @@ final class BackupRepositoryTest {
                 number,
                 List.of(upload(series, number, isConfirmed, files)),
                 List.of(),
-                bytes("controller"));
+                bytes("controller"),
+                null);
     }
 
     private GroupCopy upload(Series series, int number, boolean isConfirmed, byte[]... files)

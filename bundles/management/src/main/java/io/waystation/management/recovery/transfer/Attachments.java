@@ -1,0 +1,194 @@
+package io.waystation.management.recovery.transfer;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.cluster.plugin.PluginFile;
+import io.waystation.management.cluster.plugin.rollout.OptionalPlugin;
+import io.waystation.management.cluster.plugin.rollout.PluginTransfer;
+import io.waystation.management.core.audit.AuditTransfer;
+import io.waystation.management.core.state.DamageAlarms;
+import io.waystation.spi.alarm.NodeAlarmSource;
+import io.waystation.spi.cluster.FeatureLevel;
+import io.waystation.spi.file.DurableFiles;
+import io.waystation.spi.store.BackupAttachments;
+import io.waystation.spi.text.Text;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.BufferedOutputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.Channels;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipException;
+import java.util.zip.ZipFile;
+import java.util.zip.ZipOutputStream;
+
+/**
+ * Writes a backup's plugins and audit log into a zip file, and imports the file that a restore has
+ * left in the data directory. Backups have this file from feature level 5. Thread-safe; methods
+ * block.
+ *
+ * <pre>
+ * plugins/NAME.jar       a plugin that does not ship with the product
+ * optional/NAME/         an optional plugin that is installed
+ * optional/NAME/SHA256   a jar that was uploaded for it
+ * audit.jsonl            the audit logs of all nodes
+ * </pre>
+ */
+public final class Attachments {
+    private static final Logger LOG = LoggerFactory.getLogger(Attachments.class);
+    private static final String PLUGINS = "plugins";
+    private static final String OPTIONAL = "optional";
+    private static final String AUDIT = "audit.jsonl";
+
+    private final PluginTransfer plugins;
+    private final AuditTransfer audit;
+    private final Path pending;
+    private final DamageAlarms damage = new DamageAlarms();
+    private boolean hasImportedPlugins;
+
+    /** Creates the service for a node's data directory. */
+    public Attachments(PluginTransfer plugins, AuditTransfer audit, Path data) {
+        this.plugins = plugins;
+        this.audit = audit;
+        pending = data.resolve(BackupAttachments.PENDING);
+    }
+
+    /** Returns whether the cluster's feature level allows attachments. */
+    public boolean isEnabled() {
+        return plugins.store().features().isEnabled(FeatureLevel.V5);
+    }
+
+    /** Durably writes this node's attachments to a file that only its owner can read. */
+    public void write(Path file) throws IOException {
+        BackupAttachments.write(
+                file,
+                channel -> {
+                    // Closing the stream would close the channel before its fsync.
+                    ZipOutputStream zip =
+                            new ZipOutputStream(
+                                    new BufferedOutputStream(Channels.newOutputStream(channel)));
+                    writeEntries(zip);
+                    zip.finish();
+                    zip.flush();
+                });
+    }
+
+    private void writeEntries(ZipOutputStream zip) throws IOException {
+        for (Map.Entry<String, Path> jar : plugins.jars().entrySet()) {
+            zip.putNextEntry(new ZipEntry(PLUGINS + "/" + jar.getKey() + ".jar"));
+            Files.copy(jar.getValue(), zip);
+        }
+        for (OptionalPlugin plugin : plugins.optional()) {
+            String directory = OPTIONAL + "/" + plugin.symbolicName() + "/";
+            zip.putNextEntry(new ZipEntry(directory));
+            for (Path jar : plugins.uploads(plugin)) {
+                zip.putNextEntry(new ZipEntry(directory + jar.getFileName()));
+                Files.copy(jar, zip);
+            }
+        }
+        zip.putNextEntry(new ZipEntry(AUDIT));
+        try {
+            audit.write(zip);
+        } catch (ManagementException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    /** Returns the warning of a backup whose attachments could not be written. */
+    public static Text lackWarning(IOException cause) {
+        return Text.of(
+                "BACKUP_ATTACHMENTS_MISSING",
+                "The backup lacks the plugins and the audit log: {0}",
+                cause);
+    }
+
+    /**
+     * Continues the import of restored attachments, if there are any. Call it periodically.
+     *
+     * @param areSettingsImported false postpones the audit log, whose import can take minutes
+     * @throws ManagementException if the controller has no leader; call it again later
+     */
+    public synchronized void importPending(boolean areSettingsImported) {
+        try {
+            if (Files.exists(pending) && importFile(areSettingsImported)) {
+                DurableFiles.delete(pending);
+            }
+        } catch (IOException e) {
+            LOG.warn("Cannot import {} yet, and will retry: {}", pending, e.toString());
+        }
+    }
+
+    /** Returns whether nothing is left to import. */
+    private boolean importFile(boolean includesAudit) throws IOException {
+        try (ZipFile zip = new ZipFile(pending.toFile())) {
+            if (!hasImportedPlugins) {
+                BackupAttachments.verify(pending);
+                for (ZipEntry entry : zip.stream().toList()) {
+                    importPlugin(zip, entry);
+                }
+                hasImportedPlugins = true;
+            }
+            ZipEntry log = zip.getEntry(AUDIT);
+            if (includesAudit && log != null) {
+                audit.read(zip.getInputStream(log));
+                LOG.info("The plugins and the audit log of the backup are restored");
+            }
+            return includesAudit;
+        } catch (ZipException | EOFException | JsonProcessingException e) {
+            return abandon(e);
+        } catch (ManagementException e) {
+            if (e.reason() != Reason.INVALID) {
+                throw e;
+            }
+            return abandon(e);
+        }
+    }
+
+    private boolean abandon(Exception cause) {
+        LOG.debug("The attachments of the backup are damaged", cause);
+        damage.raise(
+                pending, "was damaged in the backup, so its plugins and audit log may be missing");
+        return true;
+    }
+
+    /** Entry names only select what to do; they are never used as paths. */
+    private void importPlugin(ZipFile zip, ZipEntry entry) throws IOException {
+        String[] path = entry.getName().split("/", 3);
+        if (path[0].equals(PLUGINS)) {
+            plugins.restoreJar(jar(zip, entry));
+        } else if (path[0].equals(OPTIONAL) && path.length == 3) {
+            OptionalPlugin plugin = OptionalPlugin.named(path[1]).orElse(null);
+            if (plugin == null) {
+                LOG.warn("The backup has an optional plugin that this release lacks");
+            } else if (entry.isDirectory()) {
+                plugins.restoreOptional(plugin);
+            } else {
+                plugins.restoreUpload(plugin, jar(zip, entry));
+            }
+        }
+    }
+
+    private static byte[] jar(ZipFile zip, ZipEntry entry) throws IOException {
+        try (InputStream in = zip.getInputStream(entry)) {
+            byte[] jar = in.readNBytes(PluginFile.BYTES_MAX + 1);
+            if (jar.length > PluginFile.BYTES_MAX) {
+                throw new ZipException("A jar is too large");
+            }
+            return jar;
+        }
+    }
+
+    /** Returns the alarm about attachments that could not be imported. */
+    public NodeAlarmSource alarms() {
+        return damage;
+    }
+}

@@ -1,0 +1,186 @@
+package io.waystation.system.cli;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+import io.waystation.drill.cluster.FreePorts;
+import io.waystation.system.drill.TestCluster;
+import io.waystation.system.release.ConsoleApi;
+import io.waystation.system.server.CommandLine;
+import io.waystation.system.server.CommandLine.Outcome;
+import io.waystation.system.server.Locations;
+import io.waystation.system.server.MessageServer;
+import io.waystation.system.server.ServerKind;
+import io.waystation.system.server.ServerSettings;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+
+/** Restores the backup of a lost node on a new one, and looks for its plugins and its audit log. */
+@Tag("full")
+@Tag("backup")
+final class BackupAttachmentsTest {
+    private static final Path SAMPLE =
+            Locations.root().resolve("plugins/sample-strategy/target/sample-strategy-1.0.0.jar");
+
+    private final int lostPort = FreePorts.allocate(1);
+    private final int freshPort = FreePorts.allocate(1);
+    private final MessageServer lost = newNode(lostPort);
+    private final MessageServer fresh = newNode(freshPort);
+
+    @TempDir Path directory;
+
+    private static MessageServer newNode(int consolePort) {
+        return ServerKind.WAYSTATION.create(
+                ServerSettings.defaults().asProcess().with(List.of("console.port=" + consolePort)));
+    }
+
+    @BeforeEach
+    void installPlugins() throws Exception {
+        start(lost, lostPort);
+        succeed(asAdministrator(lost, "plugin", "install", SAMPLE.toString()));
+        succeed(asAdministrator(lost, "plugin", "install", "protocol-http"));
+    }
+
+    @AfterEach
+    void stop() {
+        lost.close();
+        fresh.close();
+    }
+
+    @Test
+    void aRunningNodeRestoresThemFromAClusterBackup() throws Exception {
+        succeed(
+                asAdministrator(
+                        lost,
+                        "backup",
+                        "schedule",
+                        "--interval-minutes=0",
+                        "--target",
+                        directory.toString()));
+        succeed(asAdministrator(lost, "backup", "now"));
+        lost.killIdle();
+        start(fresh, freshPort);
+
+        succeed(
+                asAdministrator(
+                        fresh, "cluster", "restore", "--yes", "--target", directory.toString()));
+
+        assertRestored();
+    }
+
+    @Test
+    void anOfflineRestoreTakesThemFromANodeBackup() throws Exception {
+        Path backup = nodeBackup();
+        succeed(run(fresh, "backup", "verify", backup.toString()));
+
+        succeed(run(fresh, "backup", "restore", "--replace", "--settings", backup.toString()));
+        fresh.start();
+
+        assertRestored();
+    }
+
+    @Test
+    void theirDamageIsReportedAndDoesNotPreventTheRestore() throws Exception {
+        Path backup = nodeBackup();
+        byte[] zip = Files.readAllBytes(backup.resolve("attachments.zip"));
+        zip[zip.length / 2] ^= 1;
+        Files.write(backup.resolve("attachments.zip"), zip);
+
+        Outcome verified = run(fresh, "backup", "verify", backup.toString());
+        assertEquals(1, verified.code());
+        assertTrue(verified.err().contains("are damaged"), verified::err);
+        succeed(run(fresh, "backup", "restore", "--replace", "--settings", backup.toString()));
+        fresh.start();
+
+        try (ConsoleApi api = new ConsoleApi(fresh.directory(), freshPort)) {
+            api.signIn();
+            eventually(() -> api.get("/alarms").toString().contains("restored-attachments.zip"));
+            assertFalse(api.get("/plugins").toString().contains("sample"));
+        }
+    }
+
+    /**
+     * Backs the first node up and stops it, and leaves the second one stopped with its settings.
+     */
+    private Path nodeBackup() throws Exception {
+        Path backup = directory.resolve("backup");
+        succeed(run(lost, "backup", "create", "--to", backup.toString()));
+        lost.killIdle();
+        fresh.start();
+        fresh.killIdle();
+        return backup;
+    }
+
+    private void assertRestored() throws Exception {
+        Path pending = fresh.directory().resolve("data/restored-attachments.zip");
+        eventually(
+                () ->
+                        log(fresh)
+                                        .contains(
+                                                "The plugins and the audit log of the backup are"
+                                                        + " restored")
+                                && Files.notExists(pending));
+        eventually(() -> log(fresh).contains("Replication strategy hold is available"));
+        try (ConsoleApi api = new ConsoleApi(fresh.directory(), freshPort)) {
+            api.signIn();
+            eventually(() -> isActive(api.get("/plugins"), "protocol-http"));
+            assertEquals(2, api.get("/audit?words=INSTALL_PLUGIN").size());
+            assertTrue(api.get("/audit/verify").path("intact").asBoolean());
+        }
+    }
+
+    private static boolean isActive(JsonNode plugins, String name) {
+        return plugins.valueStream()
+                .anyMatch(
+                        each ->
+                                each.path("symbolicName").asText().contains(name)
+                                        && each.path("state").asText().equals("ACTIVE"));
+    }
+
+    private static String log(MessageServer node) throws IOException {
+        return Files.readString(node.directory().resolve("log/waystation.log"));
+    }
+
+    private static void eventually(Callable<Boolean> condition) {
+        await().atMost(TestCluster.LIMIT).until(condition);
+    }
+
+    private static void start(MessageServer node, int consolePort) throws Exception {
+        node.start();
+        try (ConsoleApi api = new ConsoleApi(node.directory(), consolePort)) {
+            api.createUsers();
+        }
+    }
+
+    private static Outcome asAdministrator(MessageServer node, String... arguments)
+            throws Exception {
+        List<String> all = new ArrayList<>(List.of(arguments));
+        all.addAll(List.of("--home", node.directory().toString(), "--user", ConsoleApi.USER));
+        return CommandLine.run(
+                Map.of("WAYSTATION_PASSWORD", ConsoleApi.SECRET), "", all.toArray(String[]::new));
+    }
+
+    private static Outcome run(MessageServer node, String... arguments) throws Exception {
+        return CommandLine.runOnNode(node.directory(), arguments);
+    }
+
+    private static void succeed(Outcome outcome) {
+        assertEquals(0, outcome.code(), outcome::toString);
+    }
+}
