@@ -102,6 +102,11 @@ final class JmsDestinationConsoleTest {
 
             browser.go("/jms/queue?name=ORDERS.IN");
             browser.see("#chart-JMS_DEPTH canvas");
+            try (JMSContext till = factory.createContext()) {
+                till.setClientID("till");
+                till.createProducer().send(till.createQueue("ORDERS.IN"), "order");
+            }
+            browser.seeText("#senders", "till");
             browser.picture("jms-queue");
             browser.tallPicture("jms-queue-whole");
         }

@@ -110,7 +110,8 @@ final class AdminRequests {
                     republisher.execute(
                             number(request, "tail", 0, Long.MAX_VALUE), cursor, request);
             case MEASURE_DESTINATIONS -> new Measurement(store).page(request);
-            case LIST_CONSUMERS -> clients.consumersOf(destination(request));
+            case LIST_CONSUMERS ->
+                    clients.consumersOf(destination(request), store.clock().wallMs());
             case SEND_MESSAGE ->
                     done(
                             () ->

@@ -106,7 +106,7 @@ public enum JmsCommand {
     /**
      * Lists up to 1,000 consumers of the destination in the request field {@code DESTINATION}, in
      * the response field {@code ITEMS}. The response field {@code COUNT} is the number of all its
-     * consumers.
+     * consumers, and {@code PRODUCERS} lists its recent producers.
      */
     LIST_CONSUMERS,
 

@@ -105,7 +105,7 @@ public final class JmsField<T> {
 
     /**
      * A list of nested field sets, such as one per delivered message. A nested set must not itself
-     * contain {@code ITEMS}.
+     * contain such a list.
      */
     public static final JmsField<List<JmsFields>> ITEMS = define(41, "ITEMS", FieldType.RECORDS);
 
@@ -206,6 +206,10 @@ public final class JmsField<T> {
 
     /** True if a consumer wants to be the only one that receives from its queue or subscription. */
     public static final JmsField<Boolean> EXCLUSIVE = define(111, "EXCLUSIVE", FieldType.FLAG);
+
+    /** The recent producers of a destination, as nested field sets. */
+    public static final JmsField<List<JmsFields>> PRODUCERS =
+            define(112, "PRODUCERS", FieldType.RECORDS);
 
     final int tag;
     final FieldType<T> type;

@@ -59,7 +59,7 @@ public final class JmsFields {
             if (field == null) {
                 continue;
             }
-            if (result.has(field) || (isNested && field == JmsField.ITEMS)) {
+            if (result.has(field) || (isNested && field.type.equals(FieldType.RECORDS))) {
                 throw JmsError.INVALID_REQUEST.exception(
                         "Field " + field + " is repeated or nested");
             }

@@ -28,6 +28,7 @@ public final class Destination {
     private final long owner;
     final List<Subscription> subscriptions = new ArrayList<>(1);
     final Gauge gauge = new Gauge();
+    private final RecentProducers producers = new RecentProducers();
 
     /** Whether this is the holder of a {@link DeletedDestination}. */
     boolean isDeleted;
@@ -169,5 +170,9 @@ public final class Destination {
                             "The {0} has consumers; close them first",
                             address.described()));
         }
+    }
+
+    public RecentProducers producers() {
+        return producers;
     }
 }

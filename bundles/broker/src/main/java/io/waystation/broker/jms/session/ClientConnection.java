@@ -1,5 +1,6 @@
 package io.waystation.broker.jms.session;
 
+import io.waystation.broker.jms.queue.RecentProducers;
 import io.waystation.broker.jms.store.Row;
 import io.waystation.broker.jms.store.RowWriter;
 
@@ -47,6 +48,11 @@ public final class ClientConnection {
 
     long deadlineNs;
 
+    /** The cached result of {@link #asProducer}, and the socket for which it holds. */
+    private RecentProducers.@Nullable Producer producer;
+
+    private @Nullable ClientLink producerLink;
+
     /**
      * The total size in bytes of the deliveries that have not been sent yet because they are not
      * committed.
@@ -88,6 +94,19 @@ public final class ClientConnection {
         if (link != null) {
             link.close();
         }
+    }
+
+    RecentProducers.Producer asProducer() {
+        if (producer == null || producerLink != link || !producer.clientId().equals(clientId)) {
+            String address = link == null ? "" : link.address();
+            producer =
+                    new RecentProducers.Producer(
+                            clientId,
+                            user,
+                            address.substring(0, Math.max(0, address.lastIndexOf(':'))));
+            producerLink = link;
+        }
+        return producer;
     }
 
     boolean isRemote() {

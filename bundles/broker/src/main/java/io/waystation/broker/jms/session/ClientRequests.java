@@ -125,8 +125,8 @@ public final class ClientRequests {
     }
 
     /** Executes {@link io.waystation.wire.jms.JmsCommand#LIST_CONSUMERS}. */
-    public JmsFields consumersOf(Destination destination) {
-        return ConsumerListing.of(destination, connections.all());
+    public JmsFields consumersOf(Destination destination, long nowMs) {
+        return ConsumerListing.of(destination, connections.all(), nowMs);
     }
 
     /** Executes {@link io.waystation.wire.jms.JmsCommand#SEND_MESSAGE}. */

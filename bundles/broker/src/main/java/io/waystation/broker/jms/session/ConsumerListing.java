@@ -13,7 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Describes the consumers of a destination for an operator. */
+/** Describes the consumers and the recent producers of a destination for an operator. */
 final class ConsumerListing {
 
     private static final int LISTED_MAX = 1_000;
@@ -24,7 +24,8 @@ final class ConsumerListing {
     private ConsumerListing() {}
 
     /** Returns the response to {@link io.waystation.wire.jms.JmsCommand#LIST_CONSUMERS}. */
-    static JmsFields of(Destination destination, Collection<ClientConnection> connections) {
+    static JmsFields of(
+            Destination destination, Collection<ClientConnection> connections, long nowMs) {
         List<JmsFields> items = new ArrayList<>();
         int count = 0;
         int selectorChars = 0;
@@ -38,7 +39,27 @@ final class ConsumerListing {
                 }
             }
         }
-        return new JmsFields().with(JmsField.ITEMS, items).with(JmsField.COUNT, count);
+        return new JmsFields()
+                .with(JmsField.ITEMS, items)
+                .with(JmsField.COUNT, count)
+                .with(JmsField.PRODUCERS, producers(destination, nowMs));
+    }
+
+    private static List<JmsFields> producers(Destination destination, long nowMs) {
+        return destination.producers().list(nowMs).entrySet().stream()
+                .map(
+                        each ->
+                                new JmsFields()
+                                        .with(JmsField.CLIENT_ID, each.getKey().clientId())
+                                        .with(JmsField.TIMESTAMP, each.getValue())
+                                        .with(
+                                                JmsField.PROPERTIES,
+                                                Map.of(
+                                                        "user",
+                                                        each.getKey().user(),
+                                                        "address",
+                                                        each.getKey().host())))
+                .toList();
     }
 
     private static JmsFields describe(QueueConsumer consumer) {

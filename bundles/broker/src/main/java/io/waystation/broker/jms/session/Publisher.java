@@ -90,6 +90,9 @@ final class Publisher {
             int bytes = encoded.length + uploadedBytes(sender, envelope, usedUploads);
             caller.require(Permission.PUB, envelope.get(JmsField.DESTINATION));
             Plan plan = plan(envelope, bytes, sender.number, sender.clientId);
+            if (plans.isEmpty() || plans.getLast().destination != plan.destination) {
+                plan.destination.producers().record(sender.asProducer(), store.clock().wallMs());
+            }
             weight += Math.max(1, plan.targets.size());
             fanOut.admit(plan.targets, weight, request.has(JmsField.BLOCKED_MS));
             checkWeight.accept(weight);

@@ -31,13 +31,32 @@ public record JmsConsumer(
      * The first 1,000 consumers of a destination, or fewer if their selectors are very long.
      *
      * @param total the number of all its consumers
+     * @param producers the latest 50 producers of the last hour
      */
-    public record Listing(List<JmsConsumer> consumers, int total) {
+    public record Listing(List<JmsConsumer> consumers, int total, List<Producer> producers) {
 
         static Listing of(JmsFields response) {
             return new Listing(
                     response.get(JmsField.ITEMS).stream().map(JmsConsumer::of).toList(),
-                    response.get(JmsField.COUNT));
+                    response.get(JmsField.COUNT),
+                    response.get(JmsField.PRODUCERS, List.of()).stream()
+                            .map(Producer::of)
+                            .toList());
+        }
+    }
+
+    /**
+     * A client that has tried to send to the destination, last at {@code lastAtMs} in epoch
+     * milliseconds.
+     */
+    public record Producer(String clientId, String user, String address, long lastAtMs) {
+        private static Producer of(JmsFields item) {
+            Attributes values = new Attributes(item);
+            return new Producer(
+                    item.get(JmsField.CLIENT_ID),
+                    values.text("user"),
+                    values.text("address"),
+                    item.get(JmsField.TIMESTAMP));
         }
     }
 

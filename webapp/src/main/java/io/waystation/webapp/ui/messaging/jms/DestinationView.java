@@ -30,7 +30,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** One JMS destination: its figures, charts, consumers, subscriptions and effective settings. */
+/** One JMS destination: its figures, charts, clients, subscriptions and effective settings. */
 public abstract class DestinationView extends DetailView<DestinationView.Data> {
 
     private static final long serialVersionUID = 1;
@@ -58,6 +58,7 @@ public abstract class DestinationView extends DetailView<DestinationView.Data> {
     private final Span omitted = new Span();
     private final Charts charts =
             new Charts(Measure.JMS_DEPTH, Measure.JMS_AGE, Measure.JMS_IN, Measure.JMS_OUT);
+    private final transient ProducerTable producers;
     private final transient ConsumerTable consumers;
     private final transient SubscriptionTable subscriptions;
     private final transient SettingTable settings;
@@ -68,6 +69,7 @@ public abstract class DestinationView extends DetailView<DestinationView.Data> {
     @SuppressWarnings("this-escape")
     DestinationView(String titleKey) {
         super(titleKey);
+        producers = new ProducerTable(this);
         consumers = new ConsumerTable(this, kind());
         subscriptions = new SubscriptionTable(this);
         settings = new SettingTable(this);
@@ -90,6 +92,7 @@ public abstract class DestinationView extends DetailView<DestinationView.Data> {
                 summary,
                 losses,
                 charts,
+                new Panel(getTranslation("topics.senders"), producers.grid),
                 new Panel(getTranslation("jms.consumers"), consumers.grid, omitted));
         if (kind() == DestinationKind.TOPIC) {
             add(new Panel(getTranslation("jms.subscriptions"), subscriptions.grid));
@@ -194,6 +197,7 @@ public abstract class DestinationView extends DetailView<DestinationView.Data> {
         losses.setVisible(destination.dropped() > 0 || destination.evicted() > 0);
         charts.showExactly(data.charts, destination.subject());
         List<JmsConsumer> listed = data.consumers.consumers();
+        producers.grid.show(producers.rows, data.consumers.producers());
         consumers.grid.show(consumers.rows, listed);
         omitted.setText(
                 getTranslation("jms.consumersOmitted", listed.size(), data.consumers.total()));
