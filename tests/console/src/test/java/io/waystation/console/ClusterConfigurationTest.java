@@ -323,6 +323,9 @@ final class ClusterConfigurationTest {
             run("topic", "spread", "Brought");
             assertEquals(
                     3, admin.topicsOf("g2").consumerGroup("Patient").orElseThrow().retryMaxTimes());
+            browser.go("/topics/details?name=Brought");
+            browser.click("#choose-groups");
+            browser.see("#topic-groups vaadin-checkbox[checked]");
         }
     }
 

@@ -69,8 +69,8 @@ final class TopicQueuesConsoleTest {
             browser.seeGone("#draining");
             assertEquals(4, client.admin().topicSettings().get("orders").readQueueNums());
 
-            browser.click("#choose-groups");
-            browser.see("#topic-groups vaadin-checkbox[checked]");
+            // With one broker group, there is nothing to choose.
+            browser.seeGone("#choose-groups");
             AuditRecords.check(test, List.of(node.home()));
         }
     }

@@ -193,10 +193,17 @@ class MonitoredNodeTest {
                     new ArrayList<>(
                             JSON.readTree(SHIPPED.resolve("grafana-dashboard.json").toFile())
                                     .findValuesAsText("expr"));
-            // Also check the query of each alert rule. Strip its threshold comparison, so that the
-            // query returns data on a healthy node.
-            rules.findValuesAsText("query")
-                    .forEach(rule -> queries.add(rule.replaceFirst(" (>|==) \\S+$", "")));
+            for (JsonNode rule : rules.findParents("query")) {
+                String query = rule.path("query").asText();
+                if (rule.path("name").asText().endsWith("Missing")) {
+                    // These have no threshold, and return data only if a node is gone.
+                    queries.add("absent(" + query + ")");
+                } else {
+                    // Without its threshold, the query returns data on a healthy node.
+                    queries.add(query.replaceFirst(" (>|==) \\S+$", ""));
+                }
+            }
+            queries.add("waystation_cluster_nodes");
             for (String query : queries) {
                 String encoded =
                         URLEncoder.encode(
