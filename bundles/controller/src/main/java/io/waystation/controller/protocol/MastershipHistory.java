@@ -11,6 +11,7 @@ import io.waystation.spi.mastership.SelfElectedReplica;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -88,7 +89,7 @@ final class MastershipHistory {
 
     /** Explains a decision of the controller that follows another. */
     void decided(GroupDecision before, GroupDecision decision) {
-        Departure last = departure.get();
+        Departure last = Objects.requireNonNull(departure.get());
         switch (last.state) {
             case STAYING -> {}
             case STOPPING -> {
