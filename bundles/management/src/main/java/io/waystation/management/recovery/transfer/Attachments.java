@@ -164,7 +164,7 @@ public final class Attachments {
     private void importPlugin(ZipFile zip, ZipEntry entry) throws IOException {
         String[] path = entry.getName().split("/", 3);
         if (path[0].equals(PLUGINS)) {
-            plugins.restoreJar(jar(zip, entry));
+            importJar(jar(zip, entry));
         } else if (path[0].equals(OPTIONAL) && path.length == 3) {
             OptionalPlugin plugin = OptionalPlugin.named(path[1]).orElse(null);
             if (plugin == null) {
@@ -174,6 +174,18 @@ public final class Attachments {
             } else {
                 plugins.restoreUpload(plugin, jar(zip, entry));
             }
+        }
+    }
+
+    /** A jar that was copied into the plugin directory need not be one that an upload accepts. */
+    private void importJar(byte[] jar) throws IOException {
+        try {
+            plugins.restoreJar(jar);
+        } catch (ManagementException e) {
+            if (e.reason() != Reason.INVALID) {
+                throw e;
+            }
+            damage.raise(pending, "has a plugin that cannot be installed: " + e.getMessage());
         }
     }
 
