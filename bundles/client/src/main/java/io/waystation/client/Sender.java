@@ -318,8 +318,7 @@ final class Sender {
         long maxMs = isBusy ? BUSY_BACKOFF_MS_MAX : ClientCore.BACKOFF_MS_MAX;
         long pauseMs = ClientCore.backoffMs(batch.attempts, maxMs);
         core.schedule(
-                core.routes().laterRefresh(batch.lane.topic),
-                pauseMs - ROUTE_REFRESH_LEAD_MS);
+                core.routes().laterRefresh(batch.lane.topic), pauseMs - ROUTE_REFRESH_LEAD_MS);
         core.schedule(() -> send(batch), pauseMs);
     }
 }

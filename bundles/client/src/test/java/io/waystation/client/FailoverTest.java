@@ -156,7 +156,11 @@ class FailoverTest {
     void failuresThatShareARequestMoveOnByOneNameServer() throws Exception {
         try (FakeCluster one = new FakeCluster(1);
                 FakeCluster other = new FakeCluster(1);
-                ClientCore core = new ClientCore(ClientOptions.of(one.nameServer() + ";" + other.nameServer()).connectTimeoutMs(600_000).callTimeoutMs(600_000))) {
+                ClientCore core =
+                        new ClientCore(
+                                ClientOptions.of(one.nameServer() + ";" + other.nameServer())
+                                        .connectTimeoutMs(600_000)
+                                        .callTimeoutMs(600_000))) {
             for (int round = 0; round < 2; round++) {
                 CompletableFuture<Void> delay = new CompletableFuture<>();
                 one.routeDelay = delay;
@@ -167,7 +171,8 @@ class FailoverTest {
                 delay.complete(null);
                 shared.get(PROMPT_NS, TimeUnit.NANOSECONDS);
             }
-            assertEquals(List.of(1, 1), List.of(one.routeRequests.get(), other.routeRequests.get()));
+            assertEquals(
+                    List.of(1, 1), List.of(one.routeRequests.get(), other.routeRequests.get()));
         }
     }
 

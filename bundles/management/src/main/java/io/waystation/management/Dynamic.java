@@ -1,7 +1,8 @@
 package io.waystation.management;
 
-import java.util.Optional;
 import org.osgi.framework.BundleContext;
+
+import java.util.Optional;
 
 /**
  * A service that can be absent or replaced while management runs, such as the DR link or the local

@@ -23,7 +23,6 @@ import io.waystation.spi.site.SiteConfigurations;
 import io.waystation.spi.text.Text;
 import io.waystation.spi.topology.ClusterTopology;
 
-
 import java.util.List;
 
 /** The routes and background work of the JMS bridge. */
@@ -64,7 +63,7 @@ public final class BridgeFeature implements ManagementFeature {
     }
 
     private static boolean isMirror(NodeServices node) {
-        
+
         String site = node.get(SiteConfigurations.class).current().site();
         if (site.isEmpty()) {
             return false;
@@ -72,7 +71,9 @@ public final class BridgeFeature implements ManagementFeature {
         GroupName home = node.get(ClusterTopology.class).current().jmsHome();
         // A standalone node has no topology, so all of its groups decide.
         List<String> mirrors =
-                node.dynamic(DisasterRecovery.class).find()
+                node
+                        .dynamic(DisasterRecovery.class)
+                        .find()
                         .map(DisasterRecovery::lastStatus)
                         .orElse(List.of())
                         .stream()

@@ -1,6 +1,5 @@
 package io.waystation.webapp.ui;
 
-import io.waystation.management.monitoring.alert.Alarms;
 import com.vaadin.flow.component.HasElement;
 import com.vaadin.flow.component.Key;
 import com.vaadin.flow.component.KeyModifier;
@@ -23,6 +22,7 @@ import com.vaadin.flow.server.VaadinSession;
 
 import io.waystation.management.ManagementException;
 import io.waystation.management.Role;
+import io.waystation.management.monitoring.alert.Alarms;
 import io.waystation.management.service.Management;
 import io.waystation.management.service.Operator;
 

@@ -1,11 +1,11 @@
 package io.waystation.webapp.ui;
 
-import io.waystation.management.cluster.Nodes;
 import com.vaadin.flow.component.Component;
 import com.vaadin.flow.component.UI;
 import com.vaadin.flow.component.dialog.Dialog;
 import com.vaadin.flow.component.html.Paragraph;
 
+import io.waystation.management.cluster.Nodes;
 import io.waystation.management.service.Operator;
 
 import java.util.function.BooleanSupplier;
@@ -67,7 +67,10 @@ public final class RestartScreen {
         Operator operator = view.operator();
         String node = CurrentUser.management().nodeId();
         CurrentUser.setResumeCookie();
-        show(view, path, () -> view.attempt(() -> operator.feature(Nodes.class).restart(node, now)));
+        show(
+                view,
+                path,
+                () -> view.attempt(() -> operator.feature(Nodes.class).restart(node, now)));
     }
 
     /**

@@ -1,9 +1,9 @@
 package io.waystation.management.api;
 
-import io.waystation.management.monitoring.diagnostics.Diagnostics;
-import io.waystation.management.monitoring.metrics.History;
 import io.waystation.management.Endpoint;
 import io.waystation.management.core.connect.ClusterStatus;
+import io.waystation.management.monitoring.diagnostics.Diagnostics;
+import io.waystation.management.monitoring.metrics.History;
 import io.waystation.management.monitoring.metrics.Period;
 import io.waystation.management.monitoring.metrics.Timeline;
 import io.waystation.management.service.Operator;
@@ -35,7 +35,8 @@ record OperatorApi(Operator operator) {
             summary = "Returns this node's thread dump and metrics")
     NodeDiagnostics diagnostics() {
         return new NodeDiagnostics(
-                operator.feature(Diagnostics.class).threads(operator.feature(Diagnostics.class).localNode()),
+                operator.feature(Diagnostics.class)
+                        .threads(operator.feature(Diagnostics.class).localNode()),
                 operator.metrics());
     }
 

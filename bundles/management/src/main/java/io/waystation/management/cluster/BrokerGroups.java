@@ -1,7 +1,5 @@
 package io.waystation.management.cluster;
 
-import io.waystation.management.Endpoint;
-import io.waystation.management.Default;
 import io.waystation.controller.Configuration;
 import io.waystation.controller.ControllerState;
 import io.waystation.controller.Election;
@@ -9,6 +7,8 @@ import io.waystation.controller.admin.ControllerView;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
+import io.waystation.management.Default;
+import io.waystation.management.Endpoint;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Rejection;

@@ -1,11 +1,11 @@
 package io.waystation.management.cluster;
 
-import io.waystation.management.Endpoint;
 import io.waystation.controller.Configuration;
 import io.waystation.controller.admin.ControllerView;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
+import io.waystation.management.Endpoint;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Role;
@@ -84,7 +84,8 @@ public final class Zones {
             action = "CHANGE_NETWORKS",
             summary = "Previews assigning client networks to a zone")
     public Map<String, List<String>> previewNetworks(String zone, List<String> networks) {
-        return context.preview(CHANGE_NETWORKS, () -> changes(configuration.view(), zone, networks));
+        return context.preview(
+                CHANGE_NETWORKS, () -> changes(configuration.view(), zone, networks));
     }
 
     /**

@@ -1,12 +1,12 @@
 package io.waystation.management.messaging;
 
-import io.waystation.management.Endpoint;
 import io.waystation.client.Message;
 import io.waystation.client.Producer;
 import io.waystation.client.ReceivedMessage;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
+import io.waystation.management.Endpoint;
 import io.waystation.management.Resource;
 import io.waystation.management.Role;
 import io.waystation.management.core.connect.Cluster;

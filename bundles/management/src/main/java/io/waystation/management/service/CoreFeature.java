@@ -1,17 +1,7 @@
 package io.waystation.management.service;
 
-import io.waystation.management.core.state.LocalBroker;
-import io.waystation.management.core.state.LocalSettings;
-import io.waystation.management.core.connect.MirrorReplicas;
-import io.waystation.spi.site.DisasterRecovery;
-import io.waystation.management.core.connect.FailingReplicas;
-import io.waystation.spi.health.ClientPortHealth;
-import io.waystation.management.core.state.LocalConsole;
-import io.waystation.management.core.connect.StatusRelay;
-import io.waystation.management.cluster.plugin.InstalledStrategies;
-import io.waystation.spi.health.DiskHealth;
-import io.waystation.spi.site.SiteConfigurations;
 import io.waystation.management.ActionContext;
+import io.waystation.management.cluster.plugin.InstalledStrategies;
 import io.waystation.management.core.audit.AuditLog;
 import io.waystation.management.core.audit.AuditStore;
 import io.waystation.management.core.auth.Accounts;
@@ -21,7 +11,10 @@ import io.waystation.management.core.auth.Session;
 import io.waystation.management.core.auth.SessionContext;
 import io.waystation.management.core.auth.SessionRegistry;
 import io.waystation.management.core.connect.Cluster;
+import io.waystation.management.core.connect.FailingReplicas;
 import io.waystation.management.core.connect.GroupReader;
+import io.waystation.management.core.connect.MirrorReplicas;
+import io.waystation.management.core.connect.StatusRelay;
 import io.waystation.management.core.feature.Duty;
 import io.waystation.management.core.feature.LocalNode;
 import io.waystation.management.core.feature.ManagementFeature;
@@ -30,8 +23,15 @@ import io.waystation.management.core.metadata.NodeMetadata;
 import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.management.core.state.Controller;
 import io.waystation.management.core.state.KeyValueCache;
+import io.waystation.management.core.state.LocalBroker;
+import io.waystation.management.core.state.LocalConsole;
+import io.waystation.management.core.state.LocalSettings;
 import io.waystation.management.security.acl.NodeAccess;
 import io.waystation.spi.cluster.ClusterFeatures;
+import io.waystation.spi.health.ClientPortHealth;
+import io.waystation.spi.health.DiskHealth;
+import io.waystation.spi.site.DisasterRecovery;
+import io.waystation.spi.site.SiteConfigurations;
 import io.waystation.spi.tls.NodeTls;
 import io.waystation.spi.topology.ClusterTopology;
 import io.waystation.spi.transport.NodeTransport;
@@ -60,10 +60,10 @@ final class CoreFeature implements ManagementFeature {
         node.add(ClusterFeatures.class, transport.features());
         node.add(NodeTls.class, transport.tls());
         Controller controller = node.add(new Controller(container));
-node.add(new LocalSettings(container));
-node.add(new LocalBroker(container));
-node.add(new LocalConsole(container));
-node.add(new InstalledStrategies(container));
+        node.add(new LocalSettings(container));
+        node.add(new LocalBroker(container));
+        node.add(new LocalConsole(container));
+        node.add(new InstalledStrategies(container));
         KeyValueCache store = node.add(node.get(NodeMetadata.class).store());
         AuditStore audit = node.add(synchronizeConsoles(node).audit());
         Accounts accounts = node.add(new Accounts(store, new Passwords(Passwords.ROUNDS), clock));
@@ -96,7 +96,17 @@ node.add(new InstalledStrategies(container));
                                 transport.tls(),
                                 access.certificates()));
         node.onStop(cluster::close);
-        node.add(new GroupReader(cluster, controller, node.dynamic(StatusRelay.class), new MirrorReplicas(node.get(SiteConfigurations.class), node.dynamic(DisasterRecovery.class)), FailingReplicas.reportedBy(node.dynamic(DiskHealth.class), node.dynamic(ClientPortHealth.class))));
+        node.add(
+                new GroupReader(
+                        cluster,
+                        controller,
+                        node.dynamic(StatusRelay.class),
+                        new MirrorReplicas(
+                                node.get(SiteConfigurations.class),
+                                node.dynamic(DisasterRecovery.class)),
+                        FailingReplicas.reportedBy(
+                                node.dynamic(DiskHealth.class),
+                                node.dynamic(ClientPortHealth.class))));
     }
 
     private static ConsoleSynchronizer synchronizeConsoles(NodeServices node) {

@@ -110,7 +110,10 @@ public final class PairedSite {
     }
 
     private List<DisasterRecovery.LinkState> links() {
-        return Dynamic.in(context, DisasterRecovery.class).find().map(DisasterRecovery::lastStatus).orElse(List.of());
+        return Dynamic.in(context, DisasterRecovery.class)
+                .find()
+                .map(DisasterRecovery::lastStatus)
+                .orElse(List.of());
     }
 
     @Deactivate

@@ -1,15 +1,14 @@
 package io.waystation.management.service;
 
-import io.waystation.management.lifecycle.topology.GroupLifecycle;
 import io.waystation.management.Dynamic;
-import io.waystation.management.core.state.LocalSettings;
-import io.waystation.spi.site.SiteGroups;
-import io.waystation.management.core.state.LocalConsole;
 import io.waystation.management.ManagementException;
 import io.waystation.management.core.auth.Session;
 import io.waystation.management.core.auth.SessionRegistry;
 import io.waystation.management.core.feature.NodeServices;
 import io.waystation.management.core.rpc.NodeCalls;
+import io.waystation.management.core.state.LocalConsole;
+import io.waystation.management.core.state.LocalSettings;
+import io.waystation.management.lifecycle.topology.GroupLifecycle;
 import io.waystation.management.recovery.site.FormerCopies;
 import io.waystation.management.recovery.site.LocalSite;
 import io.waystation.management.recovery.site.SiteAgent;
@@ -17,6 +16,7 @@ import io.waystation.management.recovery.site.SiteComparison;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.site.SiteConfiguration;
 import io.waystation.spi.site.SiteConfigurations;
+import io.waystation.spi.site.SiteGroups;
 import io.waystation.spi.site.SiteMessageHandler;
 import io.waystation.spi.topology.ClusterTopology;
 import io.waystation.spi.transport.NodeTransport;
@@ -83,7 +83,8 @@ public final class SiteService implements SiteMessageHandler {
         LocalSite.serve(
                 calls,
                 configurations,
-                topology.self().endpoints().host() + ":" + settings.dr_port(), new LocalConsole(context));
+                topology.self().endpoints().host() + ":" + settings.dr_port(),
+                new LocalConsole(context));
         SiteComparison.serve(calls, new LocalSettings(context), transport.tls().admin());
         FormerCopies.serve(calls, Dynamic.in(context, SiteGroups.class));
         subscription =

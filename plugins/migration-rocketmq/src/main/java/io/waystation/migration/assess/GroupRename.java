@@ -14,7 +14,6 @@ import io.waystation.spi.GroupName;
 import io.waystation.spi.text.Text;
 import io.waystation.wire.message.Names;
 
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -45,7 +44,7 @@ public record GroupRename(
                     .because("MIGRATION_SAME_NAME", "Choose a name that RocketMQ does not use")
                     .at("name");
         }
-        
+
         TopologyReport topology = nodes.topologyOrNone();
         Optional<TopologyReport.GroupEntry> managed = topology.group(group);
         if (managed.isEmpty()

@@ -1,11 +1,5 @@
 package io.waystation.simulation.architecture;
 
-import io.waystation.management.core.feature.ManagementFeature;
-import io.waystation.management.core.feature.UserServices;
-import io.waystation.management.Dynamic;
-import org.osgi.framework.BundleContext;
-import io.waystation.management.core.feature.NodeServices;
-import com.tngtech.archunit.base.DescribedPredicate;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.methods;
@@ -19,6 +13,7 @@ import static java.util.stream.Collectors.counting;
 import static java.util.stream.Collectors.groupingBy;
 
 import com.alipay.sofa.jraft.util.SPI;
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -30,10 +25,16 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
 import io.waystation.broker.group.GroupEngine;
+import io.waystation.management.Dynamic;
 import io.waystation.management.Endpoint;
+import io.waystation.management.core.feature.ManagementFeature;
+import io.waystation.management.core.feature.NodeServices;
+import io.waystation.management.core.feature.UserServices;
 import io.waystation.management.service.Features;
 import io.waystation.simulation.embedded.OptionalBundles;
 import io.waystation.spi.env.ThreadEnvironment;
+
+import org.osgi.framework.BundleContext;
 
 import java.nio.file.CopyOption;
 import java.nio.file.Files;
@@ -283,9 +284,16 @@ class LayersTest {
     static final ArchRule featuresLookNothingUp =
             noClasses()
                     .that()
-                    .resideInAnyPackage("io.waystation.management..", "io.waystation.migration..", "io.waystation.bridge..")
+                    .resideInAnyPackage(
+                            "io.waystation.management..",
+                            "io.waystation.migration..",
+                            "io.waystation.bridge..")
                     .and()
-                    .resideOutsideOfPackages("..management.core.feature", "..management.core.state", "..management.cluster.plugin..", "..management.service")
+                    .resideOutsideOfPackages(
+                            "..management.core.feature",
+                            "..management.core.state",
+                            "..management.cluster.plugin..",
+                            "..management.service")
                     .and(DescribedPredicate.describe("wire nothing", type -> !isWiring(type)))
                     .should()
                     .dependOnClassesThat()

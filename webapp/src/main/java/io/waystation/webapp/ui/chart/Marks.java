@@ -1,9 +1,9 @@
 package io.waystation.webapp.ui.chart;
 
-import io.waystation.management.cluster.BrokerGroups;
 import com.vaadin.flow.component.Component;
 
 import io.waystation.management.ManagementException;
+import io.waystation.management.cluster.BrokerGroups;
 import io.waystation.management.cluster.MasterChange;
 import io.waystation.management.cluster.RoleChange;
 import io.waystation.management.monitoring.metrics.PrimaryChange;

@@ -1,9 +1,9 @@
 package io.waystation.webapp.ui.cluster;
 
-import io.waystation.management.cluster.BrokerGroups;
 import com.vaadin.flow.component.html.Span;
 import com.vaadin.flow.router.Route;
 
+import io.waystation.management.cluster.BrokerGroups;
 import io.waystation.management.cluster.RoleChange;
 import io.waystation.management.core.connect.BrokerGroup;
 import io.waystation.management.monitoring.metrics.Measure;
@@ -54,7 +54,9 @@ public final class BrokerGroupView extends DetailView<BrokerGroupView.Data> {
                         .findFirst()
                         .orElseThrow(this::notFound);
         return new Data(
-                group, operator.feature(BrokerGroups.class).history(group.name()), charts.load(operator));
+                group,
+                operator.feature(BrokerGroups.class).history(group.name()),
+                charts.load(operator));
     }
 
     @Override

@@ -1,12 +1,12 @@
 package io.waystation.webapp.ui.cluster;
 
-import io.waystation.management.cluster.Zones;
 import com.vaadin.flow.component.html.Paragraph;
 import com.vaadin.flow.component.textfield.TextField;
 import com.vaadin.flow.data.value.ValueChangeMode;
 
 import io.waystation.management.ManagementException;
 import io.waystation.management.cluster.Zone;
+import io.waystation.management.cluster.Zones;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.ErrorMessages;
 import io.waystation.webapp.ui.Form;
@@ -48,7 +48,9 @@ record NetworksForm(ConsoleView view, Zone zone) {
     private String preview(String networks) {
         try {
             Map<String, List<String>> changes =
-                    view.operator().feature(Zones.class).previewNetworks(zone.name(), list(networks));
+                    view.operator()
+                            .feature(Zones.class)
+                            .previewNetworks(zone.name(), list(networks));
             return changes.isEmpty()
                     ? text("zones.same")
                     : changes.entrySet().stream()

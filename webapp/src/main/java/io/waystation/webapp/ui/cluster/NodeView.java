@@ -1,13 +1,13 @@
 package io.waystation.webapp.ui.cluster;
 
-import io.waystation.management.cluster.Nodes;
-import io.waystation.management.cluster.BrokerGroups;
 import com.vaadin.flow.component.button.Button;
 import com.vaadin.flow.component.html.Span;
 import com.vaadin.flow.router.Route;
 
 import io.waystation.management.Role;
+import io.waystation.management.cluster.BrokerGroups;
 import io.waystation.management.cluster.Node;
+import io.waystation.management.cluster.Nodes;
 import io.waystation.management.core.connect.BrokerGroup;
 import io.waystation.management.core.connect.Replica;
 import io.waystation.management.monitoring.metrics.Measure;

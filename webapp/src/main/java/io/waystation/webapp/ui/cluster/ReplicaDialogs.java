@@ -1,12 +1,12 @@
 package io.waystation.webapp.ui.cluster;
 
-import io.waystation.management.cluster.Nodes;
-import io.waystation.management.cluster.BrokerGroups;
 import com.vaadin.flow.component.html.Paragraph;
 import com.vaadin.flow.component.select.Select;
 
+import io.waystation.management.cluster.BrokerGroups;
 import io.waystation.management.cluster.HandOver;
 import io.waystation.management.cluster.Node;
+import io.waystation.management.cluster.Nodes;
 import io.waystation.management.cluster.ReplicaChange;
 import io.waystation.management.cluster.UncleanElection;
 import io.waystation.management.core.connect.BrokerGroup;
@@ -29,7 +29,11 @@ record ReplicaDialogs(ConsoleView view) {
                 group.name(),
                 "hand-over",
                 others,
-                node -> preview(view.operator().feature(BrokerGroups.class).previewHandOver(group.name(), node)),
+                node ->
+                        preview(
+                                view.operator()
+                                        .feature(BrokerGroups.class)
+                                        .previewHandOver(group.name(), node)),
                 node -> handOver(group.name(), node));
     }
 
@@ -74,7 +78,11 @@ record ReplicaDialogs(ConsoleView view) {
 
     /** Opens the unclean election dialog, with the most up-to-date replica listed first. */
     void chooseUncleanMaster(BrokerGroup group) {
-        String best = view.operator().feature(BrokerGroups.class).previewUncleanElection(group.name(), "").to();
+        String best =
+                view.operator()
+                        .feature(BrokerGroups.class)
+                        .previewUncleanElection(group.name(), "")
+                        .to();
         List<String> nodes = new ArrayList<>(group.members());
         if (nodes.remove(best)) {
             nodes.addFirst(best);

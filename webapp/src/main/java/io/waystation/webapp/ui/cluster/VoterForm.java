@@ -1,10 +1,10 @@
 package io.waystation.webapp.ui.cluster;
 
-import io.waystation.management.cluster.Nodes;
 import com.vaadin.flow.component.checkbox.CheckboxGroup;
 import com.vaadin.flow.component.html.Paragraph;
 
 import io.waystation.management.cluster.Node;
+import io.waystation.management.cluster.Nodes;
 import io.waystation.management.cluster.VoterChange;
 import io.waystation.management.cluster.Voters;
 import io.waystation.management.service.Operator;

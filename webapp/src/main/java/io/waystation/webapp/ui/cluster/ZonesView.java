@@ -127,7 +127,8 @@ public final class ZonesView extends ConsoleView {
                 .open(
                         "button.local-first",
                         () -> {
-                            Topic unused = operator().feature(Topics.class).localFirst(topic.name(), isOn);
+                            Topic unused =
+                                    operator().feature(Topics.class).localFirst(topic.name(), isOn);
                         });
     }
 

@@ -1,9 +1,9 @@
 package io.waystation.webapp.ui.messaging;
 
-import io.waystation.management.monitoring.alert.Alarms;
 import com.vaadin.flow.component.html.Paragraph;
 
 import io.waystation.management.ManagementException;
+import io.waystation.management.monitoring.alert.Alarms;
 import io.waystation.webapp.ui.Ticker;
 
 import java.util.List;

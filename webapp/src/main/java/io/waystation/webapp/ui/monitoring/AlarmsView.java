@@ -1,12 +1,12 @@
 package io.waystation.webapp.ui.monitoring;
 
-import io.waystation.management.monitoring.alert.Alarms;
 import com.vaadin.flow.component.html.H3;
 import com.vaadin.flow.component.html.Paragraph;
 import com.vaadin.flow.router.Route;
 
 import io.waystation.management.Role;
 import io.waystation.management.monitoring.alert.AlarmActions;
+import io.waystation.management.monitoring.alert.Alarms;
 import io.waystation.management.monitoring.alert.ClusterAlarm;
 import io.waystation.management.monitoring.alert.Silence;
 import io.waystation.management.service.Operator;

@@ -1,12 +1,12 @@
 package io.waystation.webapp.ui.monitoring;
 
-import io.waystation.management.monitoring.probe.Availability;
 import com.vaadin.flow.component.grid.Grid;
 import com.vaadin.flow.component.grid.GridVariant;
 import com.vaadin.flow.component.html.Div;
 import com.vaadin.flow.component.html.Span;
 import com.vaadin.flow.component.orderedlayout.HorizontalLayout;
 
+import io.waystation.management.monitoring.probe.Availability;
 import io.waystation.management.monitoring.probe.Observation;
 import io.waystation.management.monitoring.probe.Outage;
 import io.waystation.management.monitoring.probe.ProbeResult;
@@ -78,7 +78,9 @@ final class AvailabilityPanel extends Div {
     static Data load(Operator operator) {
         return new Data(
                 operator.feature(Availability.class).probes(),
-                operator.feature(Availability.class).outages().stream().limit(OUTAGES_MAX).toList());
+                operator.feature(Availability.class).outages().stream()
+                        .limit(OUTAGES_MAX)
+                        .toList());
     }
 
     void show(Data data) {

@@ -1,10 +1,10 @@
 package io.waystation.webapp.ui.monitoring;
 
-import io.waystation.management.monitoring.metrics.History;
-import io.waystation.management.messaging.ConsumerGroups;
 import io.waystation.management.ManagementException;
 import io.waystation.management.core.connect.Load;
+import io.waystation.management.messaging.ConsumerGroups;
 import io.waystation.management.messaging.QueueLag;
+import io.waystation.management.monitoring.metrics.History;
 import io.waystation.management.service.Operator;
 import io.waystation.webapp.ui.DataGrid;
 import io.waystation.webapp.ui.Formats;
@@ -50,7 +50,8 @@ final class LaggingGroups extends DataGrid<LaggingGroups.Row> {
     /** One unreachable master makes the time unknown, but does not fail the whole overview. */
     private static long lagMs(Operator operator, String group) {
         try {
-            return QueueLag.maxLagMs(operator.feature(ConsumerGroups.class).lag(group), System.currentTimeMillis());
+            return QueueLag.maxLagMs(
+                    operator.feature(ConsumerGroups.class).lag(group), System.currentTimeMillis());
         } catch (ManagementException e) {
             return -1;
         }

@@ -1,6 +1,5 @@
 package io.waystation.webapp.ui.monitoring;
 
-import io.waystation.management.messaging.retention.StorageUsage;
 import com.vaadin.flow.component.Component;
 import com.vaadin.flow.component.html.Paragraph;
 import com.vaadin.flow.component.html.Span;
@@ -10,6 +9,7 @@ import com.vaadin.flow.data.value.ValueChangeMode;
 import com.vaadin.flow.router.Route;
 
 import io.waystation.management.messaging.jms.DestinationKind;
+import io.waystation.management.messaging.retention.StorageUsage;
 import io.waystation.management.monitoring.storage.StorageReport;
 import io.waystation.management.monitoring.storage.StorageReport.Disk;
 import io.waystation.management.monitoring.storage.StorageReport.Usage;

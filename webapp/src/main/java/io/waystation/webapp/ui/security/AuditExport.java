@@ -1,10 +1,10 @@
 package io.waystation.webapp.ui.security;
 
-import io.waystation.management.core.audit.AuditLog;
 import com.vaadin.flow.server.streams.DownloadEvent;
 import com.vaadin.flow.server.streams.DownloadHandler;
 
 import io.waystation.management.api.Json;
+import io.waystation.management.core.audit.AuditLog;
 import io.waystation.management.core.audit.AuditRecord;
 import io.waystation.management.service.Operator;
 
@@ -74,7 +74,8 @@ final class AuditExport implements DownloadHandler {
                 new BufferedWriter(
                         new OutputStreamWriter(event.getOutputStream(), StandardCharsets.UTF_8))) {
             out.write(format.header);
-            operator.feature(AuditLog.class).export(filter.get(), record -> write(out, format.line(record)));
+            operator.feature(AuditLog.class)
+                    .export(filter.get(), record -> write(out, format.line(record)));
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }

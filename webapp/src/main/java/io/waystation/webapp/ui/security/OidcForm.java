@@ -98,7 +98,9 @@ final class OidcForm {
                         test,
                         report)
                 .requireRange(tokenAge, 1, OidcSettings.TOKEN_AGE_MINUTES_LIMIT)
-                .open("button.save", () -> view.operator().feature(OidcConfiguration.class).save(value()));
+                .open(
+                        "button.save",
+                        () -> view.operator().feature(OidcConfiguration.class).save(value()));
     }
 
     private void test() {

@@ -1,6 +1,5 @@
 package io.waystation.webapp.ui.security;
 
-import io.waystation.management.lifecycle.setup.NodeSetup;
 import com.vaadin.flow.component.checkbox.CheckboxGroup;
 import com.vaadin.flow.component.html.Div;
 import com.vaadin.flow.component.html.Paragraph;
@@ -11,6 +10,7 @@ import com.vaadin.flow.component.textfield.TextArea;
 import io.waystation.management.Action;
 import io.waystation.management.core.operation.Operation;
 import io.waystation.management.lifecycle.setup.JoinTokens;
+import io.waystation.management.lifecycle.setup.NodeSetup;
 import io.waystation.management.security.secrets.Rotations;
 import io.waystation.management.security.secrets.SecretsStatus;
 import io.waystation.webapp.ui.ConsoleView;

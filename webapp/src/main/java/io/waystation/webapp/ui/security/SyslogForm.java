@@ -99,7 +99,9 @@ final class SyslogForm {
                 .with(fields, new Div(view.button("test-syslog", this::test)), report)
                 .require(host)
                 .requireRange(port, 1, PORT_MAX)
-                .open("syslog.save", () -> view.operator().feature(AuditForwarding.class).change(request()));
+                .open(
+                        "syslog.save",
+                        () -> view.operator().feature(AuditForwarding.class).change(request()));
     }
 
     private void test() {

@@ -1,6 +1,5 @@
 package io.waystation.management.cluster.config;
 
-import io.waystation.management.Endpoint;
 import io.waystation.controller.Configuration;
 import io.waystation.controller.ControllerErrors;
 import io.waystation.controller.GroupRecord;
@@ -13,6 +12,7 @@ import io.waystation.controller.options.GroupOptionRules;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
+import io.waystation.management.Endpoint;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Role;

@@ -1,9 +1,9 @@
 package io.waystation.management.cluster.plugin;
 
-import io.waystation.management.Endpoint;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
+import io.waystation.management.Endpoint;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Rejection;

@@ -4,7 +4,6 @@ import io.waystation.management.Body;
 import io.waystation.management.Default;
 import io.waystation.management.Endpoint;
 
-
 /** The HTTP routes for plugins, which are addressed by symbolic name. */
 public record PluginsApi(Plugins plugins) {
 

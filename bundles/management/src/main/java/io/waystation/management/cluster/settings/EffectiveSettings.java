@@ -1,8 +1,6 @@
 package io.waystation.management.cluster.settings;
 
-import io.waystation.spi.tls.NodeTls;
 import io.waystation.management.Dynamic;
-import io.waystation.spi.site.SiteConfigurations;
 import io.waystation.management.Endpoint;
 import io.waystation.management.ManagementException;
 import io.waystation.management.cluster.rules.DataKeys;
@@ -13,8 +11,9 @@ import io.waystation.spi.settings.Owner;
 import io.waystation.spi.settings.catalog.SettingsCatalog;
 import io.waystation.spi.settings.data.DataSetting;
 import io.waystation.spi.site.SiteConfiguration;
+import io.waystation.spi.site.SiteConfigurations;
 import io.waystation.spi.text.Text;
-
+import io.waystation.spi.tls.NodeTls;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -30,7 +29,13 @@ import java.util.TreeSet;
  * operator. Thread-safe.
  */
 public record EffectiveSettings(
-        NodeSettings nodes, GroupSettings groups, ClusterSettings console, SessionContext context, SiteConfigurations sites, NodeTls tls, Dynamic<NodeRules> nodeRules) {
+        NodeSettings nodes,
+        GroupSettings groups,
+        ClusterSettings console,
+        SessionContext context,
+        SiteConfigurations sites,
+        NodeTls tls,
+        Dynamic<NodeRules> nodeRules) {
     private static final String DEFAULT = "default";
 
     /**
@@ -76,12 +81,13 @@ public record EffectiveSettings(
     public Report read() {
         NodeSettingsReport ofNodes = nodes.read(List.of());
         Table table = new Table();
-        
+
         ofNodes.nodes().stream()
                 .filter(node -> !node.problem().isEmpty())
                 .forEach(node -> table.unknown.add(Text.concat(node.node(), ": ", node.problem())));
         ofNodes.settings().forEach(table::addNodeSetting);
-        nodeRules.find()
+        nodeRules
+                .find()
                 .ifPresent(
                         rules -> {
                             rules.groups().forEach(table::addData);
@@ -98,11 +104,7 @@ public record EffectiveSettings(
                                 site.settings().containsKey(key) ? "site configuration" : DEFAULT,
                                 ""));
         String mode = tls.admin().status().mode();
-table.add(
-                                        "tls.mode",
-                                        mode,
-                                        mode.equals("disabled") ? DEFAULT : "TLS page",
-                                        "");
+        table.add("tls.mode", mode, mode.equals("disabled") ? DEFAULT : "TLS page", "");
         if (context.may(ClusterSettings.SEE_SETTINGS)) {
             console.read()
                     .forEach(

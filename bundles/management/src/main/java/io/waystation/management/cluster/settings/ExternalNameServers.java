@@ -5,7 +5,6 @@ import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.management.core.state.LocalSettings;
 import io.waystation.wire.net.Addresses;
 
-
 import java.util.Map;
 import java.util.stream.Collectors;
 

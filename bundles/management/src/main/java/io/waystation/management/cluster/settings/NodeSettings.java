@@ -1,6 +1,5 @@
 package io.waystation.management.cluster.settings;
 
-import io.waystation.spi.site.SiteConfigurations;
 import io.waystation.controller.GroupRecord;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
@@ -24,8 +23,8 @@ import io.waystation.management.core.state.EnteredAge;
 import io.waystation.spi.settings.PluginSettings;
 import io.waystation.spi.settings.catalog.SettingsCatalog;
 import io.waystation.spi.site.SiteConfiguration;
+import io.waystation.spi.site.SiteConfigurations;
 import io.waystation.spi.text.Text;
-
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -57,17 +56,21 @@ public final class NodeSettings {
     private final ActionContext context;
     private final NodeCalls calls;
     private final LocalNode self;
-    
+
     private final Controller controller;
-private final SiteConfigurations sites;
+    private final SiteConfigurations sites;
 
     public NodeSettings(
-            ActionContext context, NodeCalls calls, LocalNode self, Controller controller, SiteConfigurations sites) {
-this.sites = sites;
+            ActionContext context,
+            NodeCalls calls,
+            LocalNode self,
+            Controller controller,
+            SiteConfigurations sites) {
+        this.sites = sites;
         this.context = context;
         this.calls = calls;
         this.self = self;
-        
+
         this.controller = controller;
     }
 

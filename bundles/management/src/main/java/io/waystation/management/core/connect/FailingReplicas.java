@@ -6,8 +6,6 @@ import io.waystation.spi.NodeId;
 import io.waystation.spi.health.ClientPortHealth;
 import io.waystation.spi.health.DiskHealth;
 
-
-
 /**
  * The replicas that are unfit as master, because their disk is slow or their client port is
  * unreachable. Thread-safe; does not block.
@@ -21,6 +19,8 @@ public interface FailingReplicas {
     static FailingReplicas reportedBy(Dynamic<DiskHealth> disks, Dynamic<ClientPortHealth> ports) {
         return (group, node) ->
                 disks.find().filter(health -> health.isSlow(node)).isPresent()
-                        || ports.find().filter(health -> health.isUnreachable(group, node)).isPresent();
+                        || ports.find()
+                                .filter(health -> health.isUnreachable(group, node))
+                                .isPresent();
     }
 }

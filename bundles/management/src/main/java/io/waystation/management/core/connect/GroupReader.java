@@ -1,10 +1,10 @@
 package io.waystation.management.core.connect;
 
-import io.waystation.management.Dynamic;
 import io.waystation.client.Admin;
 import io.waystation.client.WaystationException;
 import io.waystation.controller.GroupRecord;
 import io.waystation.controller.admin.ControllerView;
+import io.waystation.management.Dynamic;
 import io.waystation.management.ManagementException;
 import io.waystation.management.core.connect.BrokerGroup.Knowledge;
 import io.waystation.management.core.state.Controller;
@@ -58,7 +58,12 @@ public final class GroupReader {
             List<BrokerGroup> groups,
             Map<String, List<ReplicaFacts>> replicas) {}
 
-    public GroupReader(Cluster cluster, Controller controller, Dynamic<StatusRelay> relays, MirrorReplicas mirrors, FailingReplicas failing) {
+    public GroupReader(
+            Cluster cluster,
+            Controller controller,
+            Dynamic<StatusRelay> relays,
+            MirrorReplicas mirrors,
+            FailingReplicas failing) {
         this.cluster = cluster;
         this.relays = relays;
         this.controller = controller;
@@ -118,9 +123,7 @@ public final class GroupReader {
 
     private Map<String, List<ReplicaFacts>> queryStatus(Map<String, List<String>> addresses) {
         Admin admin = cluster.admin();
-        StatusRelay relay =
-                relays.find()
-                        .orElse(null);
+        StatusRelay relay = relays.find().orElse(null);
         return query(addresses, (group, address) -> status(admin, relay, group, address));
     }
 

@@ -1,7 +1,7 @@
 package io.waystation.management.core.connect;
 
-import io.waystation.management.Dynamic;
 import io.waystation.controller.admin.ControllerView;
+import io.waystation.management.Dynamic;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.site.DisasterRecovery;
 import io.waystation.spi.site.SiteConfiguration;
@@ -9,7 +9,6 @@ import io.waystation.spi.site.SiteConfigurations;
 import io.waystation.spi.topology.GroupDefinition;
 import io.waystation.spi.topology.NodeInfo;
 import io.waystation.spi.topology.Topology;
-
 
 import java.util.List;
 import java.util.Map;
@@ -29,17 +28,13 @@ public record MirrorReplicas(SiteConfigurations sites, Dynamic<DisasterRecovery>
      */
     Map<String, List<String>> addresses(ControllerView view, Set<String> routed) {
         Map<String, List<String>> addresses = new TreeMap<>();
-        SiteConfiguration configuration =
-                sites.current();
-        if ( !configuration.site().isEmpty()) {
+        SiteConfiguration configuration = sites.current();
+        if (!configuration.site().isEmpty()) {
             String site = configuration.site();
             view.state().groups().keySet().stream()
                     .filter(group -> !configuration.links(group) && !routed.contains(group.value()))
                     .forEach(group -> addresses.put(group.value(), of(group, view)));
-            recovery.find()
-                    .map(DisasterRecovery::lastStatus)
-                    .orElse(List.of())
-                    .stream()
+            recovery.find().map(DisasterRecovery::lastStatus).orElse(List.of()).stream()
                     .filter(link -> link.mirror().equals(site))
                     .forEach(link -> addresses.put(link.group().value(), of(link.group(), view)));
         }

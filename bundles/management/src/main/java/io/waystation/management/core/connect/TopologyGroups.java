@@ -3,7 +3,6 @@ package io.waystation.management.core.connect;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.topology.ClusterTopology;
 
-
 import java.util.List;
 
 /**

@@ -1,11 +1,11 @@
 package io.waystation.management.core.feature;
 
 import io.waystation.management.Dynamic;
-import java.lang.reflect.ParameterizedType;
-import java.lang.reflect.Parameter;
 import io.waystation.management.ManagementException.Reason;
 
 import java.lang.reflect.Constructor;
+import java.lang.reflect.Parameter;
+import java.lang.reflect.ParameterizedType;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

@@ -1,9 +1,10 @@
 package io.waystation.management.core.state;
 
-import java.util.Optional;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceReference;
+
+import java.util.Optional;
 
 /** Finds the console of this node. Thread-safe. */
 public record LocalConsole(BundleContext container) {

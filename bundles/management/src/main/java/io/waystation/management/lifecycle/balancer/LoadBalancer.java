@@ -1,10 +1,10 @@
 package io.waystation.management.lifecycle.balancer;
 
-import io.waystation.management.Dynamic;
 import io.waystation.controller.ControllerState;
 import io.waystation.controller.admin.ControllerView;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Default;
+import io.waystation.management.Dynamic;
 import io.waystation.management.Endpoint;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
@@ -27,7 +27,6 @@ import io.waystation.spi.site.SiteConfigurations;
 import io.waystation.spi.text.Text;
 import io.waystation.wire.net.Addresses;
 
-
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,20 +43,24 @@ public final class LoadBalancer {
     private final Plugins plugins;
     private final Cluster cluster;
     private final Controller controller;
-private final SiteConfigurations sites;
-private final Dynamic<DisasterRecovery> recovery;
+    private final SiteConfigurations sites;
+    private final Dynamic<DisasterRecovery> recovery;
 
     LoadBalancer(
             ActionContext context,
             NodeSettings settings,
             Plugins plugins,
             Cluster cluster,
-            Controller controller, SiteConfigurations sites, Dynamic<DisasterRecovery> recovery) {
+            Controller controller,
+            SiteConfigurations sites,
+            Dynamic<DisasterRecovery> recovery) {
         this.context = context;
         this.settings = settings;
         this.plugins = plugins;
         this.cluster = cluster;
-        this.controller = controller; this.sites = sites; this.recovery = recovery;
+        this.controller = controller;
+        this.sites = sites;
+        this.recovery = recovery;
     }
 
     /**
@@ -135,8 +138,7 @@ private final Dynamic<DisasterRecovery> recovery;
     }
 
     private OtherSite otherSite(Set<GroupName> groups) {
-        SiteConfiguration site =
-                sites.current();
+        SiteConfiguration site = sites.current();
         Optional<String> other =
                 site.sites().keySet().stream()
                         .filter(name -> !name.equals(site.site()))

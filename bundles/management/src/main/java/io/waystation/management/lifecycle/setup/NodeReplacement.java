@@ -17,7 +17,6 @@ import io.waystation.spi.text.Text;
 import io.waystation.spi.topology.NodeInfo;
 import io.waystation.spi.transport.NodeTransport;
 
-
 import java.util.ArrayList;
 import java.util.List;
 

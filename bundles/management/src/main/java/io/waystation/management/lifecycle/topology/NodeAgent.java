@@ -1,13 +1,12 @@
 package io.waystation.management.lifecycle.topology;
 
-import io.waystation.management.cluster.plugin.InstalledStrategies;
 import io.waystation.management.ManagementException;
+import io.waystation.management.cluster.plugin.InstalledStrategies;
 import io.waystation.management.cluster.plugin.StrategyOffer;
 import io.waystation.management.core.rpc.NodeCall;
 import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.management.core.state.LocalSettings;
 import io.waystation.spi.text.Text;
-
 
 import java.io.IOException;
 import java.net.InetSocketAddress;

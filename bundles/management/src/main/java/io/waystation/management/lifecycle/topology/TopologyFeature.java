@@ -1,7 +1,6 @@
 package io.waystation.management.lifecycle.topology;
 
 import io.waystation.management.cluster.plugin.InstalledStrategies;
-import io.waystation.management.core.state.LocalSettings;
 import io.waystation.management.core.feature.ManagementFeature;
 import io.waystation.management.core.feature.NodeServices;
 import io.waystation.management.core.operation.OperationLedger;
@@ -9,8 +8,8 @@ import io.waystation.management.core.operation.OperationType;
 import io.waystation.management.core.operation.OperationsFeature;
 import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.management.core.state.Controller;
+import io.waystation.management.core.state.LocalSettings;
 import io.waystation.spi.topology.ClusterTopology;
-
 
 import java.util.List;
 
@@ -24,7 +23,8 @@ public final class TopologyFeature implements ManagementFeature {
 
     @Override
     public void start(NodeServices node) {
-        new NodeAgent(node.get(LocalSettings.class), node.get(InstalledStrategies.class)).serve(node.get(NodeCalls.class));
+        new NodeAgent(node.get(LocalSettings.class), node.get(InstalledStrategies.class))
+                .serve(node.get(NodeCalls.class));
         OperationLedger operations = node.get(OperationLedger.class);
         ClusterTopology topology = node.get(ClusterTopology.class);
         operations.define(

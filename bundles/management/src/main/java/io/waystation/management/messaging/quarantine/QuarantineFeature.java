@@ -8,7 +8,6 @@ import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.management.core.state.LocalBroker;
 import io.waystation.spi.topology.ClusterTopology;
 
-
 import java.util.List;
 
 /** The data that replicas have quarantined. */

@@ -11,7 +11,6 @@ import io.waystation.management.core.connect.TopologyGroups;
 import io.waystation.management.messaging.Messages;
 import io.waystation.wire.message.Names;
 
-
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -65,9 +64,7 @@ public final class Traces {
         if (problem != null) {
             throw new ManagementException(Reason.INVALID, problem);
         }
-        TraceSearch search =
-                new TraceSearch(
-                        new Masters(cluster.admin(), groups.names()), topic);
+        TraceSearch search = new TraceSearch(new Masters(cluster.admin(), groups.names()), topic);
         return key.isEmpty() ? search.byId(id) : search.byKey(key);
     }
 

@@ -1,10 +1,10 @@
 package io.waystation.management.monitoring.alert;
 
-import io.waystation.management.Endpoint;
 import io.waystation.controller.KeyValues;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
+import io.waystation.management.Endpoint;
 import io.waystation.management.ManagementException;
 import io.waystation.management.Rejection;
 import io.waystation.management.Role;

@@ -1,10 +1,10 @@
 package io.waystation.management.recovery.backup;
 
-import io.waystation.management.Endpoint;
-import io.waystation.management.Default;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
+import io.waystation.management.Default;
+import io.waystation.management.Endpoint;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Rejection;
@@ -82,7 +82,8 @@ public final class Backups {
             action = "CREATE_BACKUP",
             summary = "Starts a backup of one group or all groups into an empty directory",
             lenient = true)
-    public List<BackupRun> create(@Default(Backups.ALL) String group, @Default("") String to, @Default("") String base) {
+    public List<BackupRun> create(
+            @Default(Backups.ALL) String group, @Default("") String to, @Default("") String base) {
         return context.apply(
                 CREATE_BACKUP,
                 new Change(group, "", to),
@@ -129,8 +130,8 @@ public final class Backups {
      * Starts verifying every file and message of the backups in a directory. It runs in the
      * background, and {@link #list} reports its progress.
      *
-     * @param folder an absolute path on this node: the directory passed to {@link #create}, or
-     *     one of its subdirectories, or a directory of unencrypted cluster backups
+     * @param folder an absolute path on this node: the directory passed to {@link #create}, or one
+     *     of its subdirectories, or a directory of unencrypted cluster backups
      * @throws ManagementException INVALID if the directory holds no backup, CONFLICT if another run
      *     is in progress
      */

@@ -1,12 +1,7 @@
 package io.waystation.management.recovery.restore;
 
-import io.waystation.spi.store.BackupTopics;
-import io.waystation.spi.store.BackupRestores;
-import io.waystation.spi.store.BackupArchive;
-import io.waystation.spi.topology.ControllerSeeds;
-import io.waystation.management.cluster.plugin.InstalledStrategies;
-import io.waystation.management.core.state.LocalSettings;
 import io.waystation.management.cluster.RestartCoordinator;
+import io.waystation.management.cluster.plugin.InstalledStrategies;
 import io.waystation.management.core.auth.ActionGuard;
 import io.waystation.management.core.connect.Cluster;
 import io.waystation.management.core.connect.GroupReader;
@@ -17,12 +12,16 @@ import io.waystation.management.core.operation.OperationLedger;
 import io.waystation.management.core.operation.OperationType;
 import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.management.core.state.KeyValueCache;
+import io.waystation.management.core.state.LocalSettings;
 import io.waystation.management.recovery.backup.ScratchSpace;
 import io.waystation.management.recovery.backup.cluster.ClusterBackupService;
 import io.waystation.spi.site.SiteConfigurations;
+import io.waystation.spi.store.BackupArchive;
+import io.waystation.spi.store.BackupRestores;
+import io.waystation.spi.store.BackupTopics;
 import io.waystation.spi.topology.ClusterTopology;
+import io.waystation.spi.topology.ControllerSeeds;
 import io.waystation.spi.transport.NodeTransport;
-
 
 import java.util.List;
 
@@ -39,7 +38,13 @@ public final class RestoreFeature implements ManagementFeature {
 
         RestoreParts parts =
                 new RestoreParts(
-                        node.get(LocalSettings.class), node.get(InstalledStrategies.class), new RestoreParts.Stores(node.dynamic(BackupArchive.class), node.dynamic(BackupRestores.class), node.dynamic(BackupTopics.class), node.dynamic(ControllerSeeds.class)),
+                        node.get(LocalSettings.class),
+                        node.get(InstalledStrategies.class),
+                        new RestoreParts.Stores(
+                                node.dynamic(BackupArchive.class),
+                                node.dynamic(BackupRestores.class),
+                                node.dynamic(BackupTopics.class),
+                                node.dynamic(ControllerSeeds.class)),
                         node.get(NodeTransport.class),
                         node.get(ClusterTopology.class),
                         node.get(SiteConfigurations.class),

@@ -1,26 +1,26 @@
 package io.waystation.management.recovery.restore;
 
 import io.waystation.management.Dynamic;
-import io.waystation.spi.store.BackupTopics;
-import io.waystation.spi.store.BackupRestores;
-import io.waystation.spi.topology.ControllerSeeds;
-import io.waystation.management.cluster.plugin.InstalledStrategies;
-import io.waystation.management.core.state.LocalSettings;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.cluster.RestartCoordinator;
+import io.waystation.management.cluster.plugin.InstalledStrategies;
 import io.waystation.management.core.auth.ActionGuard;
 import io.waystation.management.core.connect.GroupReader;
 import io.waystation.management.core.operation.OperationLedger;
 import io.waystation.management.core.outbound.Outbound;
 import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.management.core.state.KeyValueCache;
+import io.waystation.management.core.state.LocalSettings;
 import io.waystation.management.recovery.backup.repository.BackupCatalog;
 import io.waystation.management.recovery.backup.repository.BackupTarget;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.site.SiteConfiguration;
 import io.waystation.spi.site.SiteConfigurations;
 import io.waystation.spi.store.BackupArchive;
+import io.waystation.spi.store.BackupRestores;
+import io.waystation.spi.store.BackupTopics;
 import io.waystation.spi.topology.ClusterTopology;
+import io.waystation.spi.topology.ControllerSeeds;
 import io.waystation.spi.transport.NodeTransport;
 
 import org.jspecify.annotations.Nullable;
@@ -37,7 +37,9 @@ import java.util.function.Supplier;
  * @param configuredTarget returns the target of the cluster's backup schedule, if it has one
  */
 public record RestoreParts(
-        LocalSettings settings, InstalledStrategies strategies, Stores stores,
+        LocalSettings settings,
+        InstalledStrategies strategies,
+        Stores stores,
         NodeTransport transport,
         ClusterTopology topology,
         SiteConfigurations sites,
@@ -52,7 +54,11 @@ public record RestoreParts(
         boolean isStandalone,
         Path data) {
     /** The services of the broker and the controller, which may start later than management. */
-    record Stores(Dynamic<BackupArchive> archive, Dynamic<BackupRestores> restores, Dynamic<BackupTopics> topics, Dynamic<ControllerSeeds> seeds) {}
+    record Stores(
+            Dynamic<BackupArchive> archive,
+            Dynamic<BackupRestores> restores,
+            Dynamic<BackupTopics> topics,
+            Dynamic<ControllerSeeds> seeds) {}
 
     String self() {
         return transport.self().value();
@@ -81,11 +87,16 @@ public record RestoreParts(
     }
 
     BackupCatalog catalog(BackupTarget target) {
-        return new BackupCatalog(
-                target, Outbound.in(shared.current()), require(stores.archive));
+        return new BackupCatalog(target, Outbound.in(shared.current()), require(stores.archive));
     }
 
     <T> T require(Dynamic<T> service) {
-        return service.find().orElseThrow(() -> Reason.FAILED.because("RESTORE_NODE_STARTING", "Node {0} is still starting; retry in a minute", self()));
+        return service.find()
+                .orElseThrow(
+                        () ->
+                                Reason.FAILED.because(
+                                        "RESTORE_NODE_STARTING",
+                                        "Node {0} is still starting; retry in a minute",
+                                        self()));
     }
 }

@@ -77,8 +77,7 @@ public final class Consoles {
             refresh();
         }
         return Stream.concat(
-                        local.parts().console().url().stream(),
-                        others().stream().map(Console::url))
+                        local.parts().console().url().stream(), others().stream().map(Console::url))
                 .toList();
     }
 

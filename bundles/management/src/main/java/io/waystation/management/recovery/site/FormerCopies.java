@@ -15,7 +15,6 @@ import io.waystation.spi.site.SiteGroups;
 import io.waystation.spi.site.SiteRole;
 import io.waystation.spi.text.Text;
 
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -118,8 +117,7 @@ public final class FormerCopies {
     }
 
     private static List<SiteGroup> replicas(Dynamic<SiteGroups> groups, String group) {
-        return groups.find()
-                .stream()
+        return groups.find().stream()
                 .flatMap(all -> all.list().stream())
                 .filter(replica -> group.isEmpty() || replica.name().value().equals(group))
                 .toList();

@@ -1,8 +1,7 @@
 package io.waystation.management.recovery.site;
 
-import io.waystation.management.Dynamic;
-import io.waystation.management.core.state.LocalConsole;
 import io.waystation.management.Change;
+import io.waystation.management.Dynamic;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.cluster.rules.NodeRules;
@@ -11,6 +10,7 @@ import io.waystation.management.core.rpc.NodeCall;
 import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.management.core.state.Controller;
 import io.waystation.management.core.state.KeyValueCache;
+import io.waystation.management.core.state.LocalConsole;
 import io.waystation.management.core.state.LocalSettings;
 import io.waystation.management.recovery.transfer.MirroredSections;
 import io.waystation.spi.GroupName;
@@ -56,11 +56,8 @@ import java.util.stream.Stream;
  * @param data this node's data directory
  * @param audit records a change that was adopted from the other site
  */
-public record LocalSite(Parts parts,
-        NodeCalls calls,
-        KeyValueCache shared,
-        Path data,
-        Consumer<Change> audit) {
+public record LocalSite(
+        Parts parts, NodeCalls calls, KeyValueCache shared, Path data, Consumer<Change> audit) {
     private static final NodeCall<Long, NodeState> NODE_STATE =
             new NodeCall<>("dr.nodeState", Long.class, NodeState.class, Duration.ofSeconds(4))
                     .readOnly();
@@ -81,7 +78,8 @@ public record LocalSite(Parts parts,
     public static void serve(
             NodeCalls calls,
             SiteConfigurations configurations,
-            String address, LocalConsole console) {
+            String address,
+            LocalConsole console) {
         calls.serve(
                 NODE_STATE,
                 wanted -> {
@@ -326,7 +324,8 @@ public record LocalSite(Parts parts,
     }
 
     SiteMessenger messenger() {
-        return parts.messenger.find()
+        return parts.messenger
+                .find()
                 .orElseThrow(
                         () ->
                                 Reason.INVALID.because(
@@ -365,5 +364,15 @@ public record LocalSite(Parts parts,
     }
 
     /** The node's services from which the site is observed and changed. */
-    record Parts(NodeTransport transport, ClusterTopology topology, SiteConfigurations configurations, Controller controller, LocalSettings settings, LocalConsole console, Dynamic<NodeRules> rules, Dynamic<SiteGroups> groups, Dynamic<DisasterRecovery> recovery, Dynamic<SiteMessenger> messenger) {}
+    record Parts(
+            NodeTransport transport,
+            ClusterTopology topology,
+            SiteConfigurations configurations,
+            Controller controller,
+            LocalSettings settings,
+            LocalConsole console,
+            Dynamic<NodeRules> rules,
+            Dynamic<SiteGroups> groups,
+            Dynamic<DisasterRecovery> recovery,
+            Dynamic<SiteMessenger> messenger) {}
 }

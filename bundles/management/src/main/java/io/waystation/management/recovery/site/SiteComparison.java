@@ -12,7 +12,6 @@ import io.waystation.spi.settings.catalog.SettingsCatalog;
 import io.waystation.spi.site.SiteConfiguration;
 import io.waystation.spi.tls.TlsAdmin;
 
-
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -1,24 +1,23 @@
 package io.waystation.management.recovery.site;
 
-import io.waystation.spi.site.SiteMessenger;
-import io.waystation.management.core.state.Controller;
-import io.waystation.spi.site.SiteGroups;
-import io.waystation.spi.site.DisasterRecovery;
-import io.waystation.spi.topology.ClusterTopology;
-import io.waystation.management.core.state.LocalConsole;
 import io.waystation.management.cluster.rules.NodeRules;
-import io.waystation.management.core.state.LocalSettings;
-import io.waystation.spi.transport.NodeTransport;
 import io.waystation.management.core.auth.ActionGuard;
 import io.waystation.management.core.feature.LocalNode;
 import io.waystation.management.core.feature.ManagementFeature;
 import io.waystation.management.core.feature.NodeServices;
 import io.waystation.management.core.operation.OperationLedger;
 import io.waystation.management.core.rpc.NodeCalls;
+import io.waystation.management.core.state.Controller;
 import io.waystation.management.core.state.KeyValueCache;
+import io.waystation.management.core.state.LocalConsole;
+import io.waystation.management.core.state.LocalSettings;
 import io.waystation.management.recovery.transfer.SiteSettings;
+import io.waystation.spi.site.DisasterRecovery;
 import io.waystation.spi.site.SiteConfigurations;
-
+import io.waystation.spi.site.SiteGroups;
+import io.waystation.spi.site.SiteMessenger;
+import io.waystation.spi.topology.ClusterTopology;
+import io.waystation.spi.transport.NodeTransport;
 
 import java.util.List;
 
@@ -61,6 +60,16 @@ public final class SiteFeature implements ManagementFeature {
     }
 
     private static LocalSite.Parts parts(NodeServices node) {
-        return new LocalSite.Parts(node.get(NodeTransport.class), node.get(ClusterTopology.class), node.get(SiteConfigurations.class), node.get(Controller.class), node.get(LocalSettings.class), node.get(LocalConsole.class), node.dynamic(NodeRules.class), node.dynamic(SiteGroups.class), node.dynamic(DisasterRecovery.class), node.dynamic(SiteMessenger.class));
+        return new LocalSite.Parts(
+                node.get(NodeTransport.class),
+                node.get(ClusterTopology.class),
+                node.get(SiteConfigurations.class),
+                node.get(Controller.class),
+                node.get(LocalSettings.class),
+                node.get(LocalConsole.class),
+                node.dynamic(NodeRules.class),
+                node.dynamic(SiteGroups.class),
+                node.dynamic(DisasterRecovery.class),
+                node.dynamic(SiteMessenger.class));
     }
 }

@@ -1,10 +1,10 @@
 package io.waystation.management.recovery.site;
 
-import io.waystation.management.Dynamic;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
 import io.waystation.management.Default;
+import io.waystation.management.Dynamic;
 import io.waystation.management.Endpoint;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
@@ -13,7 +13,6 @@ import io.waystation.spi.GroupName;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.site.DisasterRecovery;
 import io.waystation.spi.text.Text;
-
 
 import java.util.ArrayList;
 import java.util.List;
@@ -189,7 +188,8 @@ public final class Sites {
             route = "GET /dr/failover",
             action = "FAIL_OVER",
             summary = "Previews what a failover keeps and loses")
-    public List<FailoverPreview> previewFailover(@Default("") String to, @Default("") String group) {
+    public List<FailoverPreview> previewFailover(
+            @Default("") String to, @Default("") String group) {
         return context.preview(
                 FAIL_OVER,
                 () ->
@@ -347,7 +347,8 @@ public final class Sites {
     }
 
     private <T> T withLink(Function<DisasterRecovery, T> work) {
-        DisasterRecovery link = recovery.find().orElse(null); if (link == null) {
+        DisasterRecovery link = recovery.find().orElse(null);
+        if (link == null) {
             throw Reason.NOT_FOUND.because(
                     "NO_LINK",
                     "No DR link runs on this node. Pair two sites with 'waystation dr pair'. If"

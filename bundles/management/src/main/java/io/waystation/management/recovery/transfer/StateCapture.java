@@ -1,11 +1,11 @@
 package io.waystation.management.recovery.transfer;
 
-import io.waystation.management.Dynamic;
 import static io.waystation.management.core.state.JsonMappers.LENIENT;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 
 import io.waystation.controller.ControllerState;
+import io.waystation.management.Dynamic;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.cluster.rules.NodeRules;
@@ -60,7 +60,7 @@ public final class StateCapture {
     private final NodeCalls calls;
     private final LocalSettings settings;
     private final Dynamic<NodeRules> rules;
-private final Path data;
+    private final Path data;
 
     /** Creates the service, and starts responding to the other nodes. */
     public StateCapture(
@@ -68,8 +68,10 @@ private final Path data;
             ClusterTopology topology,
             SiteConfigurations sites,
             NodeCalls calls,
-            LocalSettings settings, Dynamic<NodeRules> rules, Path data) {
-this.rules = rules;
+            LocalSettings settings,
+            Dynamic<NodeRules> rules,
+            Path data) {
+        this.rules = rules;
         this.transport = transport;
         this.topology = topology;
         this.sites = sites;

@@ -1,11 +1,11 @@
 package io.waystation.management.security.acl;
 
-import io.waystation.management.Endpoint;
 import io.waystation.client.Admin;
 import io.waystation.controller.KeyValues;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
+import io.waystation.management.Endpoint;
 import io.waystation.management.ManagementException;
 import io.waystation.management.Rejection;
 import io.waystation.management.Role;

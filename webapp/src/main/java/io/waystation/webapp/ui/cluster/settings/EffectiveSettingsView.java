@@ -1,10 +1,10 @@
 package io.waystation.webapp.ui.cluster.settings;
 
-import io.waystation.management.cluster.settings.EffectiveSettings;
 import com.vaadin.flow.component.grid.GridVariant;
 import com.vaadin.flow.component.html.Paragraph;
 import com.vaadin.flow.router.Route;
 
+import io.waystation.management.cluster.settings.EffectiveSettings;
 import io.waystation.management.cluster.settings.EffectiveSettings.Report;
 import io.waystation.management.cluster.settings.EffectiveSettings.Row;
 import io.waystation.management.service.Operator;

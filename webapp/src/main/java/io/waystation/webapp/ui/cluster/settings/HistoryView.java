@@ -1,6 +1,5 @@
 package io.waystation.webapp.ui.cluster.settings;
 
-import io.waystation.management.lifecycle.setup.NodeSetup;
 import com.vaadin.flow.component.Component;
 import com.vaadin.flow.component.grid.Grid;
 import com.vaadin.flow.component.html.Paragraph;
@@ -12,6 +11,7 @@ import io.waystation.management.cluster.config.ClusterConfiguration;
 import io.waystation.management.cluster.config.ConfigurationPlan;
 import io.waystation.management.cluster.config.ConfigurationRevision;
 import io.waystation.management.cluster.config.ConfigurationRevision.Difference;
+import io.waystation.management.lifecycle.setup.NodeSetup;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.DataGrid;
 import io.waystation.webapp.ui.ErrorMessages;
@@ -101,12 +101,15 @@ public final class HistoryView extends ConsoleView {
         difference.setItems(
                 from.getValue() == null || to.getValue() == null
                         ? List.of()
-                        : operator().feature(ClusterConfiguration.class).difference(from.getValue(), to.getValue()));
+                        : operator()
+                                .feature(ClusterConfiguration.class)
+                                .difference(from.getValue(), to.getValue()));
     }
 
     private void previewRollBack(ConfigurationRevision selected) {
         long revision = selected.number();
-        ConfigurationPlan plan = operator().feature(ClusterConfiguration.class).planRollBack(revision);
+        ConfigurationPlan plan =
+                operator().feature(ClusterConfiguration.class).planRollBack(revision);
         Grid<Difference> preview = differences("preview");
         preview.setItems(plan.changes());
         new Form(this, getTranslation("configuration.rollBack", Long.toString(revision)))

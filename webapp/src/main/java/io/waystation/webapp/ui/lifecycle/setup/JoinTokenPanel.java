@@ -1,6 +1,5 @@
 package io.waystation.webapp.ui.lifecycle.setup;
 
-import io.waystation.management.lifecycle.setup.NodeSetup;
 import com.vaadin.flow.component.button.Button;
 import com.vaadin.flow.component.html.Div;
 import com.vaadin.flow.component.html.ListItem;
@@ -10,6 +9,7 @@ import com.vaadin.flow.component.textfield.TextArea;
 
 import io.waystation.management.lifecycle.setup.JoinTokens;
 import io.waystation.management.lifecycle.setup.NodeChoice;
+import io.waystation.management.lifecycle.setup.NodeSetup;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.CopyButton;
 

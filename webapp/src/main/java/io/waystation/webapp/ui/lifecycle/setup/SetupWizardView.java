@@ -1,7 +1,5 @@
 package io.waystation.webapp.ui.lifecycle.setup;
 
-import io.waystation.management.lifecycle.setup.NodeSetup;
-import io.waystation.management.monitoring.alert.ClusterSettings;
 import com.vaadin.flow.component.Component;
 import com.vaadin.flow.component.Key;
 import com.vaadin.flow.component.UI;
@@ -22,7 +20,9 @@ import com.vaadin.flow.router.Route;
 import io.waystation.management.ManagementException;
 import io.waystation.management.core.state.Setting;
 import io.waystation.management.lifecycle.setup.NodeChoice;
+import io.waystation.management.lifecycle.setup.NodeSetup;
 import io.waystation.management.lifecycle.setup.SetupCheck;
+import io.waystation.management.monitoring.alert.ClusterSettings;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.ErrorMessages;
 import io.waystation.webapp.ui.MainLayout;
@@ -205,7 +205,10 @@ public final class SetupWizardView extends ConsoleView {
     }
 
     private String savedDisplayName() {
-        return operator().feature(ClusterSettings.class).read().getOrDefault(Setting.DISPLAY_NAME, "");
+        return operator()
+                .feature(ClusterSettings.class)
+                .read()
+                .getOrDefault(Setting.DISPLAY_NAME, "");
     }
 
     /** Saves the name at once, because it needs no restart. Returns false if it is refused. */

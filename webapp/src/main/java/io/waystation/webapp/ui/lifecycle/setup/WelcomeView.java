@@ -1,9 +1,9 @@
 package io.waystation.webapp.ui.lifecycle.setup;
 
-import io.waystation.management.lifecycle.setup.NodeSetup;
 import com.vaadin.flow.component.html.Paragraph;
 import com.vaadin.flow.router.Route;
 
+import io.waystation.management.lifecycle.setup.NodeSetup;
 import io.waystation.management.messaging.MessageDraft;
 import io.waystation.management.messaging.Messages;
 import io.waystation.spi.text.Text;
@@ -46,7 +46,8 @@ public final class WelcomeView extends ConsoleView {
                 () ->
                         sent.setText(
                                 getTranslation(
-                                        "messages.sent", operator().feature(Messages.class).send(HELLO))));
+                                        "messages.sent",
+                                        operator().feature(Messages.class).send(HELLO))));
         AddNodeView.offerIn(this);
         add(
                 refused,

@@ -45,7 +45,8 @@ public final class UpgradeView extends LiveView<UpgradeView.State> {
     @Override
     public State fetch(Operator operator) {
         return new State(
-                operator.feature(RollingUpgrades.class).status(false), operator.feature(Upgrades.class).status(List.of()));
+                operator.feature(RollingUpgrades.class).status(false),
+                operator.feature(Upgrades.class).status(List.of()));
     }
 
     @Override

@@ -52,13 +52,17 @@ public final class JmsView extends LiveView<Runnable> {
                 JmsPolicies.PUT_JMS_POLICY,
                 "jms-create-policy",
                 () -> new PolicyForm(this).create());
-        tab("destinations", new DestinationTable(this), operator -> operator.feature(JmsManagement.class).destinations());
+        tab(
+                "destinations",
+                new DestinationTable(this),
+                operator -> operator.feature(JmsManagement.class).destinations());
         boolean seesCluster = CurrentUser.operatorOrNull() != null && operator().has(Role.VIEWER);
         if (seesCluster) {
             tab(
                     "policies",
                     new PolicyTable(this),
-                    operator -> PolicyTable.withDefaults(operator.feature(JmsPolicies.class).list()));
+                    operator ->
+                            PolicyTable.withDefaults(operator.feature(JmsPolicies.class).list()));
         }
         tab(
                 "subscriptions",

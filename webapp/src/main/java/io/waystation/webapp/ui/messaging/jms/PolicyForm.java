@@ -1,6 +1,5 @@
 package io.waystation.webapp.ui.messaging.jms;
 
-import io.waystation.management.messaging.jms.JmsPolicies;
 import com.vaadin.flow.component.AbstractField;
 import com.vaadin.flow.component.checkbox.Checkbox;
 import com.vaadin.flow.component.formlayout.FormLayout;
@@ -10,6 +9,7 @@ import com.vaadin.flow.component.textfield.TextField;
 import com.vaadin.flow.data.value.ValueChangeMode;
 
 import io.waystation.management.messaging.jms.JmsDestination;
+import io.waystation.management.messaging.jms.JmsPolicies;
 import io.waystation.management.messaging.jms.JmsPolicy;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.DataGrid;

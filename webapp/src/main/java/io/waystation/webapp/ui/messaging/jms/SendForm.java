@@ -1,6 +1,5 @@
 package io.waystation.webapp.ui.messaging.jms;
 
-import io.waystation.management.messaging.jms.JmsManagement;
 import com.vaadin.flow.component.formlayout.FormLayout;
 import com.vaadin.flow.component.textfield.IntegerField;
 import com.vaadin.flow.component.textfield.TextArea;
@@ -8,6 +7,7 @@ import com.vaadin.flow.component.textfield.TextField;
 
 import io.waystation.management.messaging.jms.JmsDestination;
 import io.waystation.management.messaging.jms.JmsDraft;
+import io.waystation.management.messaging.jms.JmsManagement;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.Form;
 

@@ -1,12 +1,12 @@
 package io.waystation.webapp.ui.messaging.quarantine;
 
-import io.waystation.management.messaging.quarantine.Quarantines;
 import com.vaadin.flow.server.streams.DownloadEvent;
 import com.vaadin.flow.server.streams.DownloadHandler;
 
 import io.waystation.management.api.Json;
 import io.waystation.management.messaging.quarantine.QuarantinedMessage;
 import io.waystation.management.messaging.quarantine.QuarantinedMessages;
+import io.waystation.management.messaging.quarantine.Quarantines;
 import io.waystation.management.service.Operator;
 
 import java.io.BufferedWriter;

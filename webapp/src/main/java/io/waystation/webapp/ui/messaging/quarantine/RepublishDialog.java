@@ -1,6 +1,5 @@
 package io.waystation.webapp.ui.messaging.quarantine;
 
-import io.waystation.management.messaging.quarantine.Quarantines;
 import com.vaadin.flow.component.UI;
 import com.vaadin.flow.component.button.Button;
 import com.vaadin.flow.component.button.ButtonVariant;
@@ -10,6 +9,7 @@ import com.vaadin.flow.component.html.Paragraph;
 import com.vaadin.flow.component.progressbar.ProgressBar;
 
 import io.waystation.management.messaging.quarantine.QuarantinedTail;
+import io.waystation.management.messaging.quarantine.Quarantines;
 import io.waystation.management.messaging.quarantine.Republished;
 import io.waystation.management.messaging.quarantine.Republished.Count;
 import io.waystation.management.service.Operator;

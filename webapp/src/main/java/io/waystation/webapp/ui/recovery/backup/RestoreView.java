@@ -105,7 +105,8 @@ public final class RestoreView extends LiveView<RestoreStatus> {
                 target,
                 () -> {
                     BackupTarget chosen = scheduled.getValue() ? null : target.target();
-                    AvailableBackup.Listing listing = operator().feature(Restores.class).backups(chosen);
+                    AvailableBackup.Listing listing =
+                            operator().feature(Restores.class).backups(chosen);
                     listing.unreadable()
                             .forEach(
                                     line ->
@@ -124,7 +125,8 @@ public final class RestoreView extends LiveView<RestoreStatus> {
                 this,
                 operator().feature(Restores.class).preview(request),
                 confirmation -> {
-                    RestorePreview unused = operator().feature(Restores.class).start(request, confirmation);
+                    RestorePreview unused =
+                            operator().feature(Restores.class).start(request, confirmation);
                     RestartScreen.keepSignedIn();
                 });
     }

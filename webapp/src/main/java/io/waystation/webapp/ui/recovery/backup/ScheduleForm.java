@@ -1,6 +1,5 @@
 package io.waystation.webapp.ui.recovery.backup;
 
-import io.waystation.management.recovery.backup.cluster.ClusterBackups;
 import com.vaadin.flow.component.checkbox.Checkbox;
 import com.vaadin.flow.component.html.Paragraph;
 import com.vaadin.flow.component.textfield.Autocomplete;
@@ -10,6 +9,7 @@ import com.vaadin.flow.component.textfield.TextField;
 
 import io.waystation.management.recovery.backup.Cadence;
 import io.waystation.management.recovery.backup.cluster.ClusterBackupStatus;
+import io.waystation.management.recovery.backup.cluster.ClusterBackups;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.Form;
 import io.waystation.webapp.ui.Formats;

@@ -1,11 +1,11 @@
 package io.waystation.webapp.ui.security.certificate;
 
-import io.waystation.management.security.certificate.ClientCertificateActions;
 import com.vaadin.flow.component.html.Div;
 import com.vaadin.flow.component.html.Paragraph;
 import com.vaadin.flow.component.radiobutton.RadioButtonGroup;
 
 import io.waystation.management.security.certificate.CertificateMode;
+import io.waystation.management.security.certificate.ClientCertificateActions;
 import io.waystation.management.security.connection.ConnectedClient;
 import io.waystation.management.security.connection.ConnectionPage;
 import io.waystation.webapp.ui.ConsoleView;
@@ -48,7 +48,8 @@ final class CertificateModeForm {
         if (mode.getValue() != CertificateMode.REQUIRED) {
             return;
         }
-        ConnectionPage page = view.operator().feature(ClientCertificateActions.class).previewRequired();
+        ConnectionPage page =
+                view.operator().feature(ClientCertificateActions.class).previewRequired();
         for (ConnectionPage.UnknownNode node : page.unknownNodes()) {
             preview.add(
                     new Div(

@@ -1,12 +1,12 @@
 package io.waystation.webapp.ui.security.certificate;
 
-import io.waystation.management.security.certificate.ClientCertificateActions;
 import com.vaadin.flow.component.html.Div;
 import com.vaadin.flow.component.html.Paragraph;
 import com.vaadin.flow.component.html.Span;
 
 import io.waystation.management.security.certificate.CertificateStep;
 import io.waystation.management.security.certificate.CertificateTestResult;
+import io.waystation.management.security.certificate.ClientCertificateActions;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.ErrorMessages;
 import io.waystation.webapp.ui.Form;

@@ -6,7 +6,6 @@ import io.waystation.spi.site.DisasterRecovery;
 import io.waystation.spi.site.SiteConfiguration;
 import io.waystation.spi.site.SiteConfigurations;
 
-
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -19,8 +18,7 @@ public record OutdatedMirrors(SiteConfigurations sites, Dynamic<DisasterRecovery
     /** Returns whether the group is one of them now. */
     public boolean contains(String name) {
         GroupName group = new GroupName(name);
-        SiteConfiguration site =
-                sites.current();
+        SiteConfiguration site = sites.current();
         return site.isPaired()
                 && site.links(group)
                 && recovery.find().stream()
