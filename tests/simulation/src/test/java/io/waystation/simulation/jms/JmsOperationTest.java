@@ -156,9 +156,8 @@ final class JmsOperationTest {
             api.put("/jms/queues/ORDERS.IN", Map.of("reset", List.of("messagesMax")));
             assertEquals(List.of("50 policy >"), settings(api, "messagesMax"));
 
-            assertRefused(
-                    "does not exist",
-                    () -> api.post("/jms/queues/NONE/messages", Map.of("body", "x")));
+            api.post("/jms/queues/FIRST.USE/messages", Map.of("body", "x"));
+            assertEquals(1, api.get("/jms/queues/FIRST.USE").path("depth").asInt());
             for (String property : List.of("a:int", "a:date", "JMSType", "a b")) {
                 assertRefused(
                         "Property '",
