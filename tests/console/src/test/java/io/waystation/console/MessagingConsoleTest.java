@@ -270,7 +270,8 @@ final class MessagingConsoleTest {
             assertEquals(
                     34, consumer.queues("invoices").stream().mapToLong(consumer::committed).sum());
 
-            browser.click("#dead-letters");
+            browser.seeGone("#dead-letters");
+            browser.go("/messages?topic=%25DLQ%25accounting");
             browser.seeText("#messages", "No dead letters");
             browser.type("#topic", "invoices");
             browser.typeTime("#from", target);
