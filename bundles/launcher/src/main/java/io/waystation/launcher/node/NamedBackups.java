@@ -67,10 +67,12 @@ record NamedBackups(List<Path> directories, List<Path> bases, String passphrase)
 
     @Override
     public void fetchAttachments(Path file) throws IOException {
-        Path source = directories.getFirst().resolve(BackupAttachments.IN_BACKUP);
-        if (Files.exists(source)) {
+        Path directory = directories.getFirst();
+        if (BackupSet.hasAttachments(directory)) {
             BackupAttachments.write(
-                    file, channel -> Files.copy(source, Channels.newOutputStream(channel)));
+                    file,
+                    channel ->
+                            BackupAttachments.copy(directory, Channels.newOutputStream(channel)));
         }
     }
 

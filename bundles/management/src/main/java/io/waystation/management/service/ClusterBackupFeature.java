@@ -17,7 +17,6 @@ import io.waystation.management.core.state.LocalBroker;
 import io.waystation.management.monitoring.prometheus.Monitoring;
 import io.waystation.management.recovery.backup.BackupRuns;
 import io.waystation.management.recovery.backup.NodeExports;
-import io.waystation.management.recovery.backup.ScratchSpace;
 import io.waystation.management.recovery.backup.cluster.BackupNode;
 import io.waystation.management.recovery.backup.cluster.ClusterBackupService;
 import io.waystation.management.recovery.backup.cluster.ClusterBackups;
@@ -91,7 +90,6 @@ final class ClusterBackupFeature implements ManagementFeature {
                         : () -> reader.read().groups(),
                 target -> captureControllerState(node.get(SettingsBackup.class), target),
                 node.get(Attachments.class),
-                node.get(ScratchSpace.class),
                 node.get(Duty.class)::isOnDuty,
                 () ->
                         Files.exists(self.data().resolve(BackupSettings.PENDING))

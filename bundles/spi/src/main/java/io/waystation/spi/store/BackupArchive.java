@@ -2,6 +2,7 @@ package io.waystation.spi.store;
 
 import org.osgi.annotation.versioning.ProviderType;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -29,5 +30,12 @@ public interface BackupArchive {
     /** Returns the part of the log that the backup in a group's directory can replay. */
     default BackupLog log(Path directory) {
         return BackupLog.UNKNOWN;
+    }
+
+    /**
+     * Returns whether a backup was written with {@link BackupAttachments}, even if they are lost.
+     */
+    default boolean hasAttachments(Path directory) {
+        return Files.exists(directory.resolve(BackupAttachments.IN_BACKUP));
     }
 }

@@ -4,6 +4,7 @@ import io.waystation.spi.file.DurableFiles;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.zip.CRC32;
@@ -28,6 +29,16 @@ public final class BackupAttachments {
                 file,
                 content,
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    }
+
+    /**
+     * Copies the file from a backup directory. A lost file is copied as empty, which is damaged.
+     */
+    public static void copy(Path directory, OutputStream out) throws IOException {
+        Path file = directory.resolve(IN_BACKUP);
+        if (Files.exists(file)) {
+            Files.copy(file, out);
+        }
     }
 
     /**

@@ -22,6 +22,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -76,12 +78,13 @@ final class BackupAttachmentsTest {
         succeed(asAdministrator(lost, "backup", "now"));
         lost.killIdle();
         start(fresh, freshPort);
+        succeed(asAdministrator(fresh, "plugin", "install", "migration-jms"));
 
         succeed(
                 asAdministrator(
                         fresh, "cluster", "restore", "--yes", "--target", directory.toString()));
 
-        assertRestored();
+        assertRestored(3, "protocol-http", "migration-jms");
     }
 
     @Test
@@ -92,15 +95,19 @@ final class BackupAttachmentsTest {
         succeed(run(fresh, "backup", "restore", "--replace", "--settings", backup.toString()));
         fresh.start();
 
-        assertRestored();
+        assertRestored(2, "protocol-http");
     }
 
-    @Test
-    void theirDamageIsReportedAndDoesNotPreventTheRestore() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theirDamageOrLossIsReportedAndDoesNotPreventTheRestore(boolean isLost) throws Exception {
         Path backup = nodeBackup();
         byte[] zip = Files.readAllBytes(backup.resolve("attachments.zip"));
         zip[zip.length / 2] ^= 1;
         Files.write(backup.resolve("attachments.zip"), zip);
+        if (isLost) {
+            Files.delete(backup.resolve("attachments.zip"));
+        }
 
         Outcome verified = run(fresh, "backup", "verify", backup.toString());
         assertEquals(1, verified.code());
@@ -127,7 +134,7 @@ final class BackupAttachmentsTest {
         return backup;
     }
 
-    private void assertRestored() throws Exception {
+    private void assertRestored(int installations, String... optionalPlugins) throws Exception {
         Path pending = fresh.directory().resolve("data/restored-attachments.zip");
         eventually(
                 () ->
@@ -139,8 +146,10 @@ final class BackupAttachmentsTest {
         eventually(() -> log(fresh).contains("Replication strategy hold is available"));
         try (ConsoleApi api = new ConsoleApi(fresh.directory(), freshPort)) {
             api.signIn();
-            eventually(() -> isActive(api.get("/plugins"), "protocol-http"));
-            assertEquals(2, api.get("/audit?words=INSTALL_PLUGIN").size());
+            for (String name : optionalPlugins) {
+                eventually(() -> isActive(api.get("/plugins"), name));
+            }
+            assertEquals(installations, api.get("/audit?words=INSTALL_PLUGIN").size());
             assertTrue(api.get("/audit/verify").path("intact").asBoolean());
         }
     }

@@ -22,6 +22,7 @@ import java.io.BufferedOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -69,17 +70,15 @@ public final class Attachments {
 
     /** Durably writes this node's attachments to a file that only its owner can read. */
     public void write(Path file) throws IOException {
-        BackupAttachments.write(
-                file,
-                channel -> {
-                    // Closing the stream would close the channel before its fsync.
-                    ZipOutputStream zip =
-                            new ZipOutputStream(
-                                    new BufferedOutputStream(Channels.newOutputStream(channel)));
-                    writeEntries(zip);
-                    zip.finish();
-                    zip.flush();
-                });
+        BackupAttachments.write(file, channel -> write(Channels.newOutputStream(channel)));
+    }
+
+    /** Writes this node's attachments to a stream, and leaves it open. */
+    public void write(OutputStream out) throws IOException {
+        ZipOutputStream zip = new ZipOutputStream(new BufferedOutputStream(out));
+        writeEntries(zip);
+        zip.finish();
+        zip.flush();
     }
 
     private void writeEntries(ZipOutputStream zip) throws IOException {
@@ -156,7 +155,8 @@ public final class Attachments {
     private boolean abandon(Exception cause) {
         LOG.debug("The attachments of the backup are damaged", cause);
         damage.raise(
-                pending, "was damaged in the backup, so its plugins and audit log may be missing");
+                pending,
+                "was damaged or lost in the backup, so its plugins and audit log may be missing");
         return true;
     }
 

@@ -6,6 +6,7 @@ import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.cluster.FormatVersion;
 import io.waystation.spi.file.DurableFiles;
+import io.waystation.spi.store.BackupAttachments;
 import io.waystation.spi.store.BackupSettings;
 import io.waystation.spi.text.Text;
 import io.waystation.store.lmdb.env.Directories;
@@ -82,6 +83,14 @@ public final class BackupSet {
         }
     }
 
+    /** Returns whether a backup was written with attachments, even if their file is lost. */
+    public static boolean hasAttachments(Path directory) {
+        return Files.exists(directory.resolve(BackupAttachments.IN_BACKUP))
+                || in(directory).stream()
+                        .flatMap(set -> set.values(CHECKSUM).stream())
+                        .anyMatch(line -> line.endsWith(" " + BackupAttachments.IN_BACKUP));
+    }
+
     static void begin(Path directory, List<GroupName> groups) {
         List<String> lines = new ArrayList<>(List.of(HEAD + " " + VERSION));
         groups.forEach(group -> lines.add(GROUP + " " + group.value()));
@@ -100,6 +109,9 @@ public final class BackupSet {
         List<String> all = new ArrayList<>(lines);
         values(GROUP).forEach(group -> all.add(checksumLine(manifestOf(group))));
         all.add(checksumLine(BackupSettings.IN_BACKUP));
+        if (Files.exists(directory.resolve(BackupAttachments.IN_BACKUP))) {
+            all.add(checksumLine(BackupAttachments.IN_BACKUP));
+        }
         warnings.forEach(warning -> all.add(WARNING + " " + warning.replaceAll("\\R", " ")));
         all.add(COMPLETE);
         write(directory, all);

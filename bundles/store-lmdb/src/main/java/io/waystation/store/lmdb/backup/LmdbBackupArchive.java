@@ -58,6 +58,11 @@ public final class LmdbBackupArchive implements BackupArchive, BackupSets, Backu
     }
 
     @Override
+    public boolean hasAttachments(Path directory) {
+        return BackupSet.hasAttachments(directory);
+    }
+
+    @Override
     public void begin(Path directory, List<GroupName> groups) {
         BackupSet.begin(directory, groups);
     }

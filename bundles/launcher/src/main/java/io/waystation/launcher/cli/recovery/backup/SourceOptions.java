@@ -107,8 +107,8 @@ final class SourceOptions extends TargetAccess {
             throw new StartException(
                     "The plugins and the audit log in "
                             + source.id()
-                            + " are damaged. Its messages and settings can be restored without"
-                            + " them",
+                            + " are damaged or missing. Its messages and settings can be restored"
+                            + " without them",
                     e);
         }
     }

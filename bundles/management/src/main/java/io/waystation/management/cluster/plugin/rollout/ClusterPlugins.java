@@ -125,7 +125,7 @@ public final class ClusterPlugins {
                             nodes.size(),
                             all.size()));
         }
-        obstacles.addAll(obstacles(PluginCatalog.of(store.current()), file.symbolicName()));
+        PluginCatalog.of(store.current()).obstacle(file.symbolicName()).ifPresent(obstacles::add);
         operations
                 .conflicts(OperationType.PLUGIN_ROLLOUT, file.symbolicName())
                 .forEach(obstacles::add);
@@ -143,17 +143,6 @@ public final class ClusterPlugins {
         return features.isEnabled(FeatureLevel.V3)
                 ? List.of()
                 : List.of(features.obstacle(FeatureLevel.V3, "Changing a plugin on all nodes"));
-    }
-
-    private static List<Text> obstacles(PluginCatalog catalog, String name) {
-        if (catalog.find(name).isEmpty() && catalog.plugins().size() >= PluginCatalog.PLUGINS_MAX) {
-            return List.of(
-                    Text.of(
-                            "TOO_MANY_PLUGINS",
-                            "A cluster has at most {0} plugins. Remove one first",
-                            PluginCatalog.PLUGINS_MAX));
-        }
-        return List.of();
     }
 
     /** Returns a failed precondition while a plugin is being installed, and may be rolled back. */
@@ -223,7 +212,8 @@ public final class ClusterPlugins {
                     operations.requireLocks(
                             shared, OperationType.PLUGIN_ROLLOUT, file.symbolicName());
                     PluginCatalog catalog = PluginCatalog.of(shared);
-                    ManagementException.requireNone(obstacles(catalog, file.symbolicName()));
+                    ManagementException.requireNone(
+                            catalog.obstacle(file.symbolicName()).stream().toList());
                     return PluginCatalog.STORED.changes(catalog.with(rollout));
                 });
         local.wake();

@@ -4,6 +4,7 @@ import io.waystation.controller.DocumentType;
 import io.waystation.controller.KeyValues;
 import io.waystation.management.core.state.KeyValueCache;
 import io.waystation.management.core.state.StoredDocument;
+import io.waystation.spi.text.Text;
 
 import org.jspecify.annotations.Nullable;
 
@@ -67,6 +68,17 @@ record PluginCatalog(
 
     Optional<PluginRelease> find(String name) {
         return plugins.stream().filter(plugin -> plugin.name().equals(name)).findFirst();
+    }
+
+    /** Returns why a plugin cannot be installed, if the catalog has no room for it. */
+    Optional<Text> obstacle(String name) {
+        return find(name).isEmpty() && plugins.size() >= PLUGINS_MAX
+                ? Optional.of(
+                        Text.of(
+                                "TOO_MANY_PLUGINS",
+                                "A cluster has at most {0} plugins. Remove one first",
+                                PLUGINS_MAX))
+                : Optional.empty();
     }
 
     /** Returns the rollout, if it is in progress. */

@@ -1,15 +1,20 @@
 package io.waystation.management.cluster.plugin.rollout;
 
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.cluster.plugin.Plugin;
 import io.waystation.management.cluster.plugin.PluginFile;
 import io.waystation.management.core.state.KeyValueCache;
 import io.waystation.management.core.state.Sha256;
+import io.waystation.spi.text.Text;
 
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -20,9 +25,19 @@ import java.util.stream.Stream;
  * throw a {@link ManagementException}.
  */
 public record PluginTransfer(NodePlugins plugins, KeyValueCache store) {
-    /** Returns the jars of the plugins that do not ship with the product, by symbolic name. */
+    /**
+     * Returns the jars of the plugins that do not ship with the product, by symbolic name. They are
+     * in the order of their installation, so that each follows the plugins that it needs.
+     */
     public Map<String, Path> jars() throws IOException {
-        Map<String, Path> jars = new TreeMap<>();
+        List<String> order =
+                PluginCatalog.of(store.current()).plugins().stream()
+                        .map(PluginRelease::name)
+                        .toList();
+        Map<String, Path> jars =
+                new TreeMap<>(
+                        Comparator.<String>comparingInt(order::indexOf)
+                                .thenComparing(Comparator.naturalOrder()));
         for (Plugin plugin : plugins.installed().list()) {
             if (plugin.isRemovable()) {
                 plugins.installed()
@@ -51,6 +66,10 @@ public record PluginTransfer(NodePlugins plugins, KeyValueCache store) {
         String name = file.symbolicName();
         if (plugins.installed().isShipped(name) || !plugins.installed().jars(name).isEmpty()) {
             return;
+        }
+        Optional<Text> obstacle = PluginCatalog.of(store.current()).obstacle(name);
+        if (obstacle.isPresent()) {
+            throw new ManagementException(Reason.INVALID, obstacle.get());
         }
         plugins.jars().put(file.sha256(), target -> Channels.newOutputStream(target).write(jar));
         PluginRelease release =

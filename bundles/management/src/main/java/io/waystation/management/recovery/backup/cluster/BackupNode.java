@@ -8,7 +8,6 @@ import io.waystation.management.core.outbound.Outbound;
 import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.management.core.state.KeyValueCache;
 import io.waystation.management.core.state.LocalBroker;
-import io.waystation.management.recovery.backup.ScratchSpace;
 import io.waystation.management.recovery.backup.repository.BackupRepository;
 import io.waystation.management.recovery.backup.repository.BackupTarget;
 import io.waystation.management.recovery.backup.repository.Series;
@@ -47,7 +46,6 @@ public record BackupNode(
         Supplier<List<BrokerGroup>> groups,
         Function<BackupTarget, byte[]> controllerState,
         Attachments attachments,
-        ScratchSpace scratch,
         BooleanSupplier isOnDuty,
         BooleanSupplier isRestoring,
         Predicate<KeyValues> isStaging,

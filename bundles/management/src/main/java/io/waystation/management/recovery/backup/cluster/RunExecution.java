@@ -9,14 +9,13 @@ import io.waystation.management.core.connect.Replica;
 import io.waystation.management.recovery.backup.LastBackups;
 import io.waystation.management.recovery.backup.repository.BackupRepository;
 import io.waystation.management.recovery.backup.repository.Blob;
+import io.waystation.management.recovery.backup.repository.BlobStream;
 import io.waystation.management.recovery.backup.repository.ClusterBackup;
-import io.waystation.management.recovery.backup.repository.DirectoryTrees;
 import io.waystation.management.recovery.backup.repository.GroupCopy;
 import io.waystation.management.recovery.backup.repository.Pruning;
 import io.waystation.management.recovery.backup.repository.Series;
 import io.waystation.management.recovery.transfer.Attachments;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.store.BackupAttachments;
 import io.waystation.spi.text.Text;
 
 import org.jspecify.annotations.Nullable;
@@ -24,8 +23,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -187,16 +184,13 @@ final class RunExecution {
         if (!node.attachments().isEnabled()) {
             return null;
         }
-        Path directory = node.scratch().newDirectory();
         try {
-            Path file = Files.createDirectories(directory).resolve(BackupAttachments.IN_BACKUP);
-            node.attachments().write(file);
-            return series.addFile(run.id(), file);
+            BlobStream blobs = series.newBlobs(run.id());
+            node.attachments().write(blobs);
+            return blobs.finish();
         } catch (IOException e) {
             warnings.add(Attachments.lackWarning(e));
             return null;
-        } finally {
-            DirectoryTrees.discard(directory);
         }
     }
 

@@ -239,7 +239,7 @@ public final class BackupCatalog implements AutoCloseable {
     /** Returns whether a backup has the file with the plugins and the audit log. */
     public boolean hasAttachments(String id) {
         return AvailableBackup.isNodeBackup(id)
-                ? Files.exists(Path.of(id, BackupAttachments.IN_BACKUP))
+                ? archive.hasAttachments(Path.of(id))
                 : repository.find(id).attachments() != null;
     }
 
@@ -257,7 +257,7 @@ public final class BackupCatalog implements AutoCloseable {
 
     private void copyAttachments(String id, OutputStream out) throws IOException {
         if (AvailableBackup.isNodeBackup(id)) {
-            Files.copy(Path.of(id, BackupAttachments.IN_BACKUP), out);
+            BackupAttachments.copy(Path.of(id), out);
         } else {
             ClusterBackup backup = repository.find(id);
             repository.copy(backup, Objects.requireNonNull(backup.attachments()), out);

@@ -6,7 +6,6 @@ import io.waystation.spi.store.BackupOrigin;
 import io.waystation.spi.store.BackupSink;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
@@ -24,7 +23,6 @@ import java.util.function.IntConsumer;
  * or shared, is read back from the target, so damage to the base does not spread. Not thread-safe.
  */
 public final class GroupUpload implements BackupSink {
-    static final int BLOB_BYTES_MAX = 8 << 20;
 
     private final Series series;
     private final String run;
@@ -52,17 +50,16 @@ public final class GroupUpload implements BackupSink {
     @Override
     public String add(String name, Path file, IntConsumer progress) throws IOException {
         MessageDigest digest = Sha256.newDigest();
-        List<Blob> blobs = new ArrayList<>();
-        try (InputStream in = Files.newInputStream(file)) {
-            for (byte[] part = in.readNBytes(BLOB_BYTES_MAX);
-                    part.length > 0;
-                    part = in.readNBytes(BLOB_BYTES_MAX)) {
-                digest.update(part);
-                blobs.add(store(part));
-                progress.accept(part.length);
-            }
-        }
-        files.add(new GroupIndex.Entry(name, blobs));
+        BlobStream blobs =
+                new BlobStream(
+                        part -> {
+                            digest.update(part);
+                            Blob blob = store(part);
+                            progress.accept(part.length);
+                            return blob;
+                        });
+        Files.copy(file, blobs);
+        files.add(new GroupIndex.Entry(name, blobs.finish()));
         return HexFormat.of().formatHex(digest.digest());
     }
 

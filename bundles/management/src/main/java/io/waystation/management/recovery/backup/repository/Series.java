@@ -11,13 +11,9 @@ import io.waystation.spi.text.Text;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -219,17 +215,9 @@ public final class Series {
                 .filter(index -> index.blobs().mapToLong(Blob::bytes).sum() == copy.bytes());
     }
 
-    /** Stores a file as new blobs. */
-    public List<Blob> addFile(String run, Path file) throws IOException {
-        List<Blob> blobs = new ArrayList<>();
-        try (InputStream in = Files.newInputStream(file)) {
-            for (byte[] part = in.readNBytes(GroupUpload.BLOB_BYTES_MAX);
-                    part.length > 0;
-                    part = in.readNBytes(GroupUpload.BLOB_BYTES_MAX)) {
-                blobs.add(add(run, part));
-            }
-        }
-        return blobs;
+    /** Returns a stream that stores its bytes as new blobs. */
+    public BlobStream newBlobs(String run) {
+        return new BlobStream(part -> add(run, part));
     }
 
     /** Stores a new blob, and verifies it by reading it back. */

@@ -60,7 +60,7 @@ final class BackupRepositoryTest {
 
     @Test
     void unchangedFilesAreStoredOnceAndOutliveTheirFirstBackup() throws IOException {
-        byte[] large = new byte[GroupUpload.BLOB_BYTES_MAX + 1];
+        byte[] large = new byte[BlobStream.BLOB_BYTES_MAX + 1];
         new Random(1).nextBytes(large);
         Series series = series(CLUSTER, "");
         backUp(series, 1, true, large, bytes("old"));
@@ -79,8 +79,9 @@ final class BackupRepositoryTest {
     @Test
     void pruningKeepsTheAttachmentsOfAKeptBackup() throws IOException {
         Series series = series(CLUSTER, "");
-        Path file = Files.write(Files.createTempFile(scratch, "attachments", ""), bytes("plugins"));
-        List<Blob> blobs = series.addFile(run(1), file);
+        BlobStream stream = series.newBlobs(run(1));
+        stream.write(bytes("plugins"));
+        List<Blob> blobs = stream.finish();
         series.complete(
                 run(1),
                 "C",
