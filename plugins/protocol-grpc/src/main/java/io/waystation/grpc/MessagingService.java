@@ -6,8 +6,6 @@ import apache.rocketmq.v2.MessagingServiceGrpc;
 import apache.rocketmq.v2.NotifyClientTerminationResponse;
 import apache.rocketmq.v2.SendMessageRequest;
 
-import com.google.protobuf.MessageLite;
-
 import io.grpc.Attributes;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -79,8 +77,8 @@ final class MessagingService {
                 NotifyClientTerminationResponse.newBuilder().setStatus(Statuses.OK).build());
     }
 
-    private <Q extends MessageLite, R extends com.google.protobuf.Message> void refuse(
-            MethodDescriptor<Q, R> method) {
+    private <Q extends com.google.protobuf.Message, R extends com.google.protobuf.Message>
+            void refuse(MethodDescriptor<Q, R> method) {
         add(
                 method,
                 (_, _) -> {
@@ -91,7 +89,7 @@ final class MessagingService {
                 });
     }
 
-    private <Q extends MessageLite, R extends com.google.protobuf.Message> void add(
+    private <Q extends com.google.protobuf.Message, R extends com.google.protobuf.Message> void add(
             MethodDescriptor<Q, R> method, BiFunction<Call<R>, Q, CompletionStage<R>> operation) {
         Q prototype = prototype(method.getRequestMarshaller());
         bind(

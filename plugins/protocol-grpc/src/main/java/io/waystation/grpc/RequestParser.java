@@ -5,7 +5,8 @@ import apache.rocketmq.v2.Message;
 import apache.rocketmq.v2.SendMessageRequest;
 
 import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.MessageLite;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.UnsafeByteOperations;
 import com.google.protobuf.WireFormat;
 
@@ -16,6 +17,7 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.util.BitSet;
 
 /**
  * Parses requests. A few bytes of protobuf can become an object a hundred times as large, so
@@ -54,7 +56,7 @@ final class RequestParser {
      * @throws RefusedException if the request is malformed or too large
      */
     @SuppressWarnings("unchecked") // A prototype's parser returns the prototype's type.
-    static <Q extends MessageLite> Q parse(Q prototype, byte[] bytes) {
+    static <Q extends com.google.protobuf.Message> Q parse(Q prototype, byte[] bytes) {
         try {
             if (bytes.length > STRUCTURE_BYTES_MAX
                     && bytes.length - bodyBytes(bytes) > STRUCTURE_BYTES_MAX) {
@@ -64,6 +66,7 @@ final class RequestParser {
                                 + STRUCTURE_BYTES_MAX
                                 + " bytes");
             }
+            requireNoMerging(prototype.getDescriptorForType(), CodedInputStream.newInstance(bytes));
             CodedInputStream input = UnsafeByteOperations.unsafeWrap(bytes).newCodedInput();
             input.enableAliasing(true);
             return (Q) prototype.getParserForType().parseFrom(input);
@@ -71,6 +74,33 @@ final class RequestParser {
             throw new RefusedException(
                     Code.BAD_REQUEST,
                     "the request is not a valid " + prototype.getClass().getSimpleName());
+        }
+    }
+
+    /**
+     * Refuses a request in which a single embedded message occurs twice. No client sends one, and
+     * the generated parsers take quadratic time to merge the parts (CVE-2022-3171).
+     */
+    private static void requireNoMerging(Descriptor type, CodedInputStream input)
+            throws IOException {
+        BitSet seen = new BitSet();
+        for (int tag = input.readTag(); tag != 0; tag = input.readTag()) {
+            FieldDescriptor field = type.findFieldByNumber(WireFormat.getTagFieldNumber(tag));
+            if (field == null
+                    || field.getType() != FieldDescriptor.Type.MESSAGE
+                    || WireFormat.getTagWireType(tag) != WireFormat.WIRETYPE_LENGTH_DELIMITED) {
+                skip(input, tag);
+                continue;
+            }
+            if (seen.get(field.getIndex()) && !field.isRepeated()) {
+                throw new RefusedException(
+                        Code.BAD_REQUEST,
+                        "the field " + field.getName() + " occurs more than once");
+            }
+            seen.set(field.getIndex());
+            int outerLimit = input.pushLimit(input.readRawVarint32());
+            requireNoMerging(field.getMessageType(), input);
+            input.popLimit(outerLimit);
         }
     }
 
@@ -99,10 +129,16 @@ final class RequestParser {
                     && WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_LENGTH_DELIMITED) {
                 return true;
             }
-            if (!input.skipField(tag)) {
-                throw new IOException("a group ends that has not begun");
-            }
+            skip(input, tag);
         }
         return false;
+    }
+
+    private static void skip(CodedInputStream input, int tag) throws IOException {
+        // The protocol has no groups, and the parsers would merge them too.
+        if (WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_START_GROUP
+                || !input.skipField(tag)) {
+            throw new IOException("the request has a group");
+        }
     }
 }

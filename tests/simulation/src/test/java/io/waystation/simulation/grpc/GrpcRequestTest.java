@@ -94,6 +94,17 @@ final class GrpcRequestTest {
     }
 
     @Test
+    void refusesAnEmbeddedMessageThatComesInParts() {
+        Message whole = message(topic, "a").build();
+        ByteString part = Message.newBuilder().setTopic(whole.getTopic()).build().toByteString();
+
+        assertEquals(Code.OK, client.sendBytes(BytesValue.of(whole.toByteString()).toByteArray()));
+        assertEquals(
+                Code.BAD_REQUEST,
+                client.sendBytes(BytesValue.of(whole.toByteString().concat(part)).toByteArray()));
+    }
+
+    @Test
     void refusesMalformedAndOversizedRequestsAndKeepsTheConnection() {
         assertEquals(Code.BAD_REQUEST, client.sendBytes(new byte[] {10, 100, 1}));
         assertEquals(Code.BAD_REQUEST, client.sendBytes(new byte[0]));
