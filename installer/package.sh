@@ -141,8 +141,8 @@ sign_repository() {
 stage_tree() {
   [[ -x $built/bin/waystation ]] || fail "$built is missing; run without --no-build"
   mkdir "$tree"
-  # data/ and log/ are left by a node that ran in the tree; classes.jsa fits only the build's JDK.
-  tar -C "$built" -ch --hard-dereference --exclude=./data --exclude=./log --exclude=./lib/classes.jsa . |
+  # data/ and log/ are left by a node that ran in the tree; class archives fit only the build's JDK.
+  tar -C "$built" -ch --hard-dereference --exclude=./data --exclude=./log --exclude='./lib/*.jsa' . |
     tar -C "$tree" -x --no-same-owner
   # Such a node may also have written its cluster secret to etc/.
   rm -r "${tree:?}/etc"
@@ -219,7 +219,7 @@ find_dependencies() {
 archive_classes() {
   normalize "$tree"
   "$tree/runtime/bin/java" -Xshare:dump > /dev/null
-  sh "$installer/src/store-classes.sh" "$tree" "$work/classes"
+  sh "$tree/lib/store-classes.sh" "$tree" "$work"
 }
 
 normalize() {
@@ -288,8 +288,8 @@ package_tar() {
   local level=9
   ! $fast || level=1
   normalize "$tree"
-  # The node's class-data archive is omitted, because gzip compresses it poorly.
-  tar -C "$work" -c --sort=name --owner=0 --group=0 --numeric-owner --exclude="waystation-$version/lib/classes.jsa" \
+  # The class archives are omitted, because gzip compresses them poorly. lib/store-classes.sh creates them.
+  tar -C "$work" -c --sort=name --owner=0 --group=0 --numeric-owner --exclude="waystation-$version/lib/*classes.jsa" \
     "waystation-$version" |
     gzip -n "-$level" > "$results/waystation-$version-linux-$machine.tar.gz"
 }

@@ -406,7 +406,7 @@
               <arguments>
                 <argument>${project.basedir}/src/store-classes.sh</argument>
                 <argument>${project.build.directory}/waystation</argument>
-                <argument>${project.build.directory}/store-classes</argument>
+                <argument>${project.build.directory}</argument>
               </arguments>
             </configuration>
           </execution>

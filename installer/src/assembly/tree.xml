@@ -55,8 +55,13 @@
       <fileMode>0644</fileMode>
     </fileSet>
   </fileSets>
-  <!-- POMs without a parent, which the packages' Maven repository uses too. -->
   <files>
+    <file>
+      <source>src/store-classes.sh</source>
+      <outputDirectory>lib</outputDirectory>
+      <fileMode>0755</fileMode>
+    </file>
+    <!-- POMs without a parent, which the packages' Maven repository uses too. -->
     <file>
       <source>src/clients/waystation-jms-javax.pom</source>
       <outputDirectory>clients</outputDirectory>

@@ -137,12 +137,21 @@ public final class ConsoleServer {
             server.addBean(new NetworkConnectionLimit(connectionsMax(), connector));
             AnonymousConnections anonymous = new AnonymousConnections(connectionsMax());
             connector.addBean(anonymous);
-            ServletContextHandler context =
-                    console != null
-                            ? application(api.management(), ticker, key != null, console, anonymous)
-                            : new ServletContextHandler("/");
-            addApi(context, api, anonymous, metrics);
-            server.setHandler(handler(context, key != null));
+            Handler handler = api(api, anonymous, metrics, console != null);
+            if (console != null) {
+                handler =
+                        new Handler.Sequence(
+                                handler,
+                                new LazyHandler(
+                                        () ->
+                                                application(
+                                                        api.management(),
+                                                        ticker,
+                                                        key != null,
+                                                        console,
+                                                        anonymous)));
+            }
+            server.setHandler(handler(handler, key != null));
             server.setStopTimeout(STOP_TIMEOUT_MS);
             server.start();
             return new ConsoleServer(server, ticker);
@@ -207,7 +216,7 @@ public final class ConsoleServer {
         return new ServerConnector(server, 1, 1, new DetectorConnectionFactory(tls), http);
     }
 
-    private static Handler handler(ServletContextHandler application, boolean isSecure) {
+    private static Handler handler(Handler application, boolean isSecure) {
         // Receive the start of a body without a thread, so that slow senders occupy none.
         Handler eager =
                 new EagerContentHandler(
@@ -254,6 +263,7 @@ public final class ConsoleServer {
         context.addServlet(new ServletHolder(new OidcServlet(management)), OidcServlet.PATHS);
         context.addServlet(new ServletHolder(new ManualServlet()), ManualServlet.PATHS);
         context.addServlet(console(), "/*");
+        addCommonFilters(context);
         return context;
     }
 
@@ -264,13 +274,21 @@ public final class ConsoleServer {
         context.addFilter(holder, "/*", EnumSet.of(DispatcherType.REQUEST));
     }
 
-    private static void addApi(
-            ServletContextHandler context,
-            HttpApi api,
-            AnonymousConnections anonymous,
-            MetricsAccess metrics) {
+    private static void addCommonFilters(ServletContextHandler context) {
         addFilter(context, new SecurityHeaders());
         addFilter(context, new PrefixFilter());
+    }
+
+    private static Handler api(
+            HttpApi api,
+            AnonymousConnections anonymous,
+            MetricsAccess metrics,
+            boolean hasConsole) {
+        ServletContextHandler context = new ServletContextHandler("/");
+        context.setClassLoader(ConsoleServer.class.getClassLoader());
+        // Without a default servlet, the requests for other paths go on to the console.
+        context.getServletHandler().setEnsureDefaultServlet(!hasConsole);
+        addCommonFilters(context);
         ApiServlet servlet = new ApiServlet(api, anonymous);
         context.addServlet(new ServletHolder(servlet), "/api/v1/*");
         ServletHolder monitoring =
@@ -278,6 +296,7 @@ public final class ConsoleServer {
                         new MonitoringServlet(
                                 api.management().monitoring(), servlet::operator, metrics));
         MonitoringServlet.PATHS.forEach(path -> context.addServlet(monitoring, path));
+        return context;
     }
 
     private static void initialize(
@@ -295,6 +314,8 @@ public final class ConsoleServer {
         holder.setInitParameter(InitParameters.I18N_PROVIDER, Texts.class.getName());
         holder.setInitParameter(
                 ApplicationConfig.ATMOSPHERE_INTERCEPTORS, OneWayPush.class.getName());
+        // Atmosphere would let a page of any origin read the push channel (CVE-2026-110737).
+        holder.setInitParameter(ApplicationConfig.DROP_ACCESS_CONTROL_ALLOW_ORIGIN_HEADER, "true");
         return holder;
     }
 

@@ -127,7 +127,11 @@ public final class Main extends RootCommand {
     public static void main(String[] args) {
         // By default, the JDK withholds a proxy's password from HTTPS tunnels. It reads this once.
         System.getProperties().putIfAbsent("jdk.http.auth.tunneling.disabledSchemes", "");
-        System.exit(line(true, args).execute(args));
+        System.exit(run(args));
+    }
+
+    static int run(String... args) {
+        return line(true, args).execute(args);
     }
 
     /**
@@ -178,6 +182,9 @@ public final class Main extends RootCommand {
         // Reading the annotation below loads the classes of all commands, which delays a node.
         if (args[0].equals("run")) {
             return Optional.of(RunCommand.class);
+        }
+        if (args[0].equals(TrainingCommand.NAME)) {
+            return Optional.of(TrainingCommand.class);
         }
         return Arrays.stream(Main.class.getAnnotation(Command.class).subcommands())
                 .filter(type -> type != HelpCommand.class && type != CompletionCommand.class)

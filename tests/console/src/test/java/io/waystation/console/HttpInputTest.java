@@ -105,6 +105,30 @@ final class HttpInputTest {
     }
 
     @Test
+    void otherOriginsCannotReadThePushChannel() throws Exception {
+        try (HttpClient client = browser()) {
+            String page = openPage(client);
+            URI push =
+                    URI.create(
+                            "%s/VAADIN/push?v-r=push&v-uiId=%s&v-pushId=%s&X-Atmosphere-Transport=polling"
+                                    .formatted(
+                                            node.url(),
+                                            field("v-uiId", page),
+                                            field("Vaadin-Push-ID", page)));
+
+            HttpResponse<Void> response =
+                    client.send(
+                            HttpRequest.newBuilder(push)
+                                    .header("Origin", "http://other.example")
+                                    .method("OPTIONS", HttpRequest.BodyPublishers.noBody())
+                                    .build(),
+                            HttpResponse.BodyHandlers.discarding());
+
+            assertEquals(List.of(), response.headers().allValues("Access-Control-Allow-Origin"));
+        }
+    }
+
+    @Test
     void pushMessagesAreNotCollected() throws Exception {
         try (HttpClient client = browser()) {
             String page = openPage(client);

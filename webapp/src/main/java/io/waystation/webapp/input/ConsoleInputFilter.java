@@ -19,7 +19,6 @@ import java.io.InputStream;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.function.Predicate;
 
@@ -31,9 +30,6 @@ public final class ConsoleInputFilter implements Filter {
     private static final int BODY_BYTES_MAX = 10 << 20;
     private static final int ANONYMOUS_PAGES_MAX = 256;
     private static final String UPLOAD_PATH = "/VAADIN/dynamic/resource/";
-
-    /** The API admits its own requests, and monitoring reads no body. */
-    private static final Set<String> EXEMPT_SERVLETS = Set.of("/api/v1", "/metrics", "/health");
 
     private final Predicate<HttpSession> isSignedIn;
     private final AnonymousConnections connections;
@@ -48,10 +44,6 @@ public final class ConsoleInputFilter implements Filter {
     public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain)
             throws IOException, ServletException {
         HttpServletRequest http = (HttpServletRequest) request;
-        if (EXEMPT_SERVLETS.contains(http.getServletPath())) {
-            chain.doFilter(request, response);
-            return;
-        }
         HttpSession session = http.getSession(false);
         try {
             if (session != null && isSignedIn.test(session)) {
