@@ -206,7 +206,7 @@ final class JmsMaster {
         if (!isSaturated()) {
             reads.complete();
         }
-        clients.dispatcher().dispatch();
+        payloads.readingMany(clients.dispatcher()::dispatch);
         reads.start();
         if (rows.isCongested()) {
             rows.afterCommit(wakeUp);

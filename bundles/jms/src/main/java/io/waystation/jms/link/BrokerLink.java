@@ -274,7 +274,8 @@ public final class BrokerLink {
                 return;
             }
             quietSinceNs = System.nanoTime();
-            for (JmsFields item : JmsFields.decode(request.bodyBytes()).get(JmsField.ITEMS)) {
+            for (JmsFields item :
+                    JmsFields.decodeFrom(request.body().nioBuffer()).get(JmsField.ITEMS)) {
                 listener.onDelivery(item);
                 lastDeliveryId = item.get(JmsField.DELIVERY_ID);
             }

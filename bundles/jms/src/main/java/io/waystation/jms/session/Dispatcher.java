@@ -185,7 +185,12 @@ final class Dispatcher {
     }
 
     private boolean hasListeners() {
-        return consumers.stream().anyMatch(consumer -> consumer.listener() != null);
+        for (WaystationConsumer consumer : consumers) {
+            if (consumer.listener() != null) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private boolean hasEnded() {

@@ -26,6 +26,11 @@ public interface MessageFinder {
      */
     boolean entryAt(long position, int kind, Consumer<ByteBuffer> body);
 
+    /** Opens a reader that is faster than {@link #entryAt} for entries that lie close together. */
+    default EntryReader openEntries() {
+        return this::entryAt;
+    }
+
     /**
      * Visits the log positions of the messages that have the given key hash, newest first. The
      * caller must filter out hash collisions, and positions at which {@link #at} finds no message.

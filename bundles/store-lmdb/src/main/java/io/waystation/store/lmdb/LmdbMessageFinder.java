@@ -3,6 +3,7 @@ package io.waystation.store.lmdb;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.EntryKind;
 import io.waystation.spi.log.MessageEntry;
+import io.waystation.spi.store.EntryReader;
 import io.waystation.spi.store.MessageFinder;
 import io.waystation.spi.store.MessageSink;
 import io.waystation.store.lmdb.index.KeyList;
@@ -52,17 +53,33 @@ final class LmdbMessageFinder implements MessageFinder {
 
     @Override
     public boolean entryAt(long position, int kind, Consumer<ByteBuffer> body) {
-        try (LogReader reader = new LogReader(sources)) {
-            ByteBuffer entry = readable(reader, kind, position);
-            if (entry == null) {
-                return false;
-            }
-            body.accept(
-                    entry.slice(
-                            BatchRecord.ENTRY_HEADER_LENGTH,
-                            entry.limit() - BatchRecord.ENTRY_HEADER_LENGTH));
-            return true;
+        try (EntryReader entries = openEntries()) {
+            return entries.entryAt(position, kind, body);
         }
+    }
+
+    @Override
+    public EntryReader openEntries() {
+        LogReader reader = new LogReader(sources);
+        return new EntryReader() {
+            @Override
+            public boolean entryAt(long position, int kind, Consumer<ByteBuffer> body) {
+                ByteBuffer entry = readable(reader, kind, position);
+                if (entry == null) {
+                    return false;
+                }
+                body.accept(
+                        entry.slice(
+                                BatchRecord.ENTRY_HEADER_LENGTH,
+                                entry.limit() - BatchRecord.ENTRY_HEADER_LENGTH));
+                return true;
+            }
+
+            @Override
+            public void close() {
+                reader.close();
+            }
+        };
     }
 
     /** Returns the entry at a position, unless it is a message below its queue's first offset. */

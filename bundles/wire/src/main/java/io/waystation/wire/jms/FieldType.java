@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /**
@@ -39,12 +40,18 @@ final class FieldType<T> {
                     JmsValues::encodeMap, FieldType::properties);
     static final FieldType<List<byte[]>> BYTES_LIST = listOf(BYTES);
     static final FieldType<List<JmsFields>> RECORDS =
-            listOf(new FieldType<JmsFields>(JmsFields::encode, in -> JmsFields.read(in, true)));
+            listOf(
+                    new FieldType<JmsFields>(
+                            (fields, out) -> fields.encodeTo(out), in -> JmsFields.read(in, true)));
 
-    final Function<T, byte[]> encoder;
+    final BiConsumer<T, Encoding> encoder;
     final Function<ByteBuffer, T> decoder;
 
     private FieldType(Function<T, byte[]> encoder, Function<ByteBuffer, T> decoder) {
+        this((value, out) -> out.add(encoder.apply(value)), decoder);
+    }
+
+    private FieldType(BiConsumer<T, Encoding> encoder, Function<ByteBuffer, T> decoder) {
         this.encoder = encoder;
         this.decoder = decoder;
     }
@@ -105,17 +112,10 @@ final class FieldType<T> {
         return new FieldType<>(element::encodeList, element::decodeList);
     }
 
-    private byte[] encodeList(List<T> values) {
-        List<byte[]> parts = new ArrayList<>(values.size());
-        int length = 0;
+    private void encodeList(List<T> values, Encoding out) {
         for (T value : values) {
-            byte[] part = encoder.apply(value);
-            parts.add(part);
-            length += Integer.BYTES + part.length;
+            out.addSized(new byte[Integer.BYTES], this, value);
         }
-        ByteBuffer out = ByteBuffer.allocate(length);
-        parts.forEach(part -> out.putInt(part.length).put(part));
-        return out.array();
     }
 
     private List<T> decodeList(ByteBuffer in) {

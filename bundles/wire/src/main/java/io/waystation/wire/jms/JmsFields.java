@@ -24,8 +24,16 @@ public final class JmsFields {
      * @throws io.waystation.wire.WireException if the bytes are malformed
      */
     public static JmsFields decode(byte[] bytes) {
+        return decodeFrom(ByteBuffer.wrap(bytes));
+    }
+
+    /**
+     * Decodes the remaining bytes of a buffer like {@link #decode}. The result does not refer to
+     * the buffer.
+     */
+    public static JmsFields decodeFrom(ByteBuffer in) {
         try {
-            return read(ByteBuffer.wrap(bytes), false);
+            return read(in, false);
         } catch (BufferUnderflowException e) {
             throw JmsError.INVALID_REQUEST.exception("A JMS field is truncated");
         }
@@ -124,24 +132,23 @@ public final class JmsFields {
 
     /** Encodes the fields in the order in which they were set. */
     public byte[] encode() {
-        byte[][] parts = new byte[fields.size()][];
-        int length = 0;
-        for (int i = 0; i < parts.length; i++) {
-            parts[i] = encodeValue(fields.get(i));
-            length += 1 + Integer.BYTES + parts[i].length;
-        }
-        ByteBuffer out = ByteBuffer.allocate(length);
-        for (int i = 0; i < parts.length; i++) {
-            out.put((byte) fields.get(i).tag).putInt(parts[i].length).put(parts[i]);
-        }
-        return out.array();
+        Encoding out = new Encoding();
+        encodeTo(out);
+        return out.toBytes();
     }
 
-    private <T> byte[] encodeValue(JmsField<T> field) {
-        return field.type.encoder.apply(get(field));
+    void encodeTo(Encoding out) {
+        for (JmsField<?> field : fields) {
+            encodeField(field, out);
+        }
     }
 
-    /** Lists the field names only, because values may be confidential. */
+    private <T> void encodeField(JmsField<T> field, Encoding out) {
+        byte[] header = new byte[1 + Integer.BYTES];
+        header[0] = (byte) field.tag;
+        out.addSized(header, field.type, get(field));
+    }
+
     @Override
     public String toString() {
         return fields.toString();

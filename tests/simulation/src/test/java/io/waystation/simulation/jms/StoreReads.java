@@ -5,6 +5,7 @@ import io.waystation.spi.store.GroupStore;
 import io.waystation.spi.store.MessageFinder;
 import io.waystation.spi.store.StateTable;
 
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,6 +45,10 @@ final class StoreReads {
                         MessageFinder.class.getClassLoader(),
                         new Class<?>[] {MessageFinder.class},
                         (proxy, method, arguments) -> {
+                            if (method.getName().equals("openEntries")) {
+                                // The default reader calls entryAt, which counts.
+                                return InvocationHandler.invokeDefault(proxy, method);
+                            }
                             if (method.getName().equals("entryAt")) {
                                 payloadReads++;
                                 if (node.executor.inExecutor()) {

@@ -12,6 +12,7 @@ import io.waystation.broker.group.produce.SendWriter;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.log.BatchBuilder;
 import io.waystation.spi.log.EntryKind;
+import io.waystation.spi.store.EntryReader;
 import io.waystation.spi.store.GroupStore;
 import io.waystation.spi.store.StateChanges;
 import io.waystation.spi.store.StateTable;
@@ -112,13 +113,20 @@ public final class JmsLog {
      * the disk.
      */
     public byte @Nullable [] readPayload(long position) {
+        return readPayload(store.finder()::entryAt, position);
+    }
+
+    /** Opens a reader for many payloads. */
+    public EntryReader openEntries() {
+        return store.finder().openEntries();
+    }
+
+    /** Reads a payload like {@link #readPayload(long)}, with a reader from {@link #openEntries}. */
+    public static byte @Nullable [] readPayload(EntryReader entries, long position) {
         List<byte[]> found = new ArrayList<>(1);
         try {
-            store.finder()
-                    .entryAt(
-                            position,
-                            EntryKind.JMS_PAYLOAD,
-                            body -> found.add(EntryCodec.bytes(body)));
+            entries.entryAt(
+                    position, EntryKind.JMS_PAYLOAD, body -> found.add(EntryCodec.bytes(body)));
         } catch (WaystationException e) {
             if (e.category() != WaystationException.Category.ERROR) {
                 throw e;

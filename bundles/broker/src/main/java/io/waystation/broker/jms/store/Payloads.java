@@ -2,6 +2,7 @@ package io.waystation.broker.jms.store;
 
 import io.waystation.broker.group.jms.JmsLog;
 import io.waystation.spi.WaystationException;
+import io.waystation.spi.store.EntryReader;
 import io.waystation.wire.jms.JmsError;
 
 import org.jspecify.annotations.Nullable;
@@ -42,6 +43,7 @@ public final class Payloads {
     private final LongConsumer onDamaged;
     private final Map<Long, byte[]> uncommitted = new HashMap<>();
     private long liveBytes;
+    private @Nullable EntryReader batch;
 
     /** A {@link Table#PAYLOAD} row. */
     public record Stored(long position, long id, int length, int references, List<Long> chunks) {
@@ -98,8 +100,18 @@ public final class Payloads {
         if (recent != null) {
             return recent;
         }
-        byte[] original = log.readPayload(id);
+        byte[] original = batch == null ? log.readPayload(id) : JmsLog.readPayload(batch, id);
         return original == null ? readAt(find(id).position) : original;
+    }
+
+    /** Runs a task whose calls of {@link #read} share one reader of the log. */
+    public void readingMany(Runnable task) {
+        try (EntryReader entries = log.openEntries()) {
+            batch = entries;
+            task.run();
+        } finally {
+            batch = null;
+        }
     }
 
     /** Returns the ids of the chunks of an envelope's body. */

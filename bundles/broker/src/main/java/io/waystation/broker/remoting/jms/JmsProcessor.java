@@ -69,7 +69,7 @@ public final class JmsProcessor {
                         link,
                         caller(channel, request),
                         operation,
-                        JmsFields.decode(request.bodyBytes()));
+                        JmsFields.decodeFrom(request.body().nioBuffer()));
         Map<RateLimiter, Integer> limited =
                 link.pacer().received(channel.certificateUser(), request, decoded.fields());
         int bytes = request.bodyLength() + REQUEST_OVERHEAD_BYTES;

@@ -1,6 +1,7 @@
 package io.waystation.store.lmdb.env;
 
 import org.lmdbjava.Dbi;
+import org.lmdbjava.GetOp;
 import org.lmdbjava.PutFlags;
 import org.lmdbjava.Txn;
 
@@ -35,6 +36,21 @@ public final class WriteTxn extends View {
 
     public boolean delete(ByteBuffer key) {
         return database.delete(txn, key);
+    }
+
+    /**
+     * Reserves space like {@link #reserve}, and moves the cursor to the key. That spares the search
+     * from the root if the key is on the cursor's page, as sorted keys often are.
+     */
+    public ByteBuffer reserveAtCursor(ByteBuffer key, int length) {
+        return cursor.reserve(key, length);
+    }
+
+    /** Deletes a key if it exists, and moves the cursor as {@link #reserveAtCursor} does. */
+    public void deleteAtCursor(ByteBuffer key) {
+        if (cursor.get(key, GetOp.MDB_SET)) {
+            cursor.delete();
+        }
     }
 
     /** Removes every key. */

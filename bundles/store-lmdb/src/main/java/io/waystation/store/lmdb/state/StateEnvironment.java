@@ -279,10 +279,10 @@ public final class StateEnvironment {
     private static void putState(WriteTxn txn, byte[] stateKey, byte @Nullable [] state) {
         ByteBuffer key = StateKeys.state(txn.newKey(), stateKey);
         if (state == null) {
-            txn.delete(key);
+            txn.deleteAtCursor(key);
             return;
         }
-        ByteBuffer value = txn.reserve(key, CheckedValue.HEADER_LENGTH + state.length);
+        ByteBuffer value = txn.reserveAtCursor(key, CheckedValue.HEADER_LENGTH + state.length);
         value.position(CheckedValue.HEADER_LENGTH);
         value.put(state).flip();
         CheckedValue.seal(key, value);
