@@ -83,6 +83,8 @@ final class LargeMessageTest {
     void theLargestBatchFitsTheTransport(String strategy) throws Exception {
         Map<String, String> settings = Map.of("broker.strategy", strategy);
         try (EmbeddedCluster cluster = new EmbeddedCluster(directory, Shape.LISTED, 3, settings)) {
+            // On a busy machine, the batch delays the heartbeats behind it beyond the default.
+            cluster.detectFailuresSlowly();
             cluster.await("all replicas in sync", () -> inSync(cluster) == 3);
             try (RawClient client = new RawClient(cluster.master(), 60_000)) {
                 String topic = "T".repeat(127);

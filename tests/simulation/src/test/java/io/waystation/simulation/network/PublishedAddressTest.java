@@ -24,6 +24,7 @@ import io.waystation.spi.route.PublishedAddress;
 import io.waystation.spi.transport.NodeTransport;
 import io.waystation.system.server.HaProxy;
 import io.waystation.wire.ResponseCode;
+import io.waystation.wire.net.CallException;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,6 +34,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ExecutionException;
 
 import javax.jms.JMSContext;
 
@@ -170,7 +172,7 @@ final class PublishedAddressTest {
                         "the lost link",
                         () -> nodes.api("b1").get("/dr").toString().contains("disconnected"));
                 nodes.api("b1").post("/dr/failover", Map.of("to", "b"));
-                nodes.await("a send", () -> send(address) == ResponseCode.SUCCESS);
+                nodes.await("a send", () -> acceptsSend(address));
                 assertEquals(address, published(nodes, "b1"));
             }
         }
@@ -186,6 +188,18 @@ final class PublishedAddressTest {
     private static int send(String address) throws Exception {
         try (RawClient client = new RawClient(address, 10_000)) {
             return client.send("T", "body").code();
+        }
+    }
+
+    /** Until its check has found the new master, HAProxy closes each connection. */
+    private static boolean acceptsSend(String address) throws Exception {
+        try {
+            return send(address) == ResponseCode.SUCCESS;
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof CallException) {
+                return false;
+            }
+            throw e;
         }
     }
 

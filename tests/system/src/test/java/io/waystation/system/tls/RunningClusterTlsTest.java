@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.waystation.apiclient.ApiClient;
 import io.waystation.client.ClientOptions;
-import io.waystation.spi.tls.CertificateIssuer;
 import io.waystation.spi.tls.Pem;
 import io.waystation.spi.tls.TlsIdentity;
 import io.waystation.system.drill.PlannedLoad;
@@ -25,6 +24,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyStore;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -65,7 +67,7 @@ class RunningClusterTlsTest {
         createAdministrator();
         nodes.awaitRoutes(1);
         nodes.run("n1", "topic", "create", "orders");
-        TlsIdentity company = new CertificateIssuer(directory).authority("Company CA", 20);
+        TlsIdentity company = expiringAuthority(directory);
         Path imported = Files.write(directory.resolve("ca.p12"), company.pkcs12("ca", ""));
         String nameServers = nodes.cluster().nameServers();
         try (PlannedLoad load =
@@ -103,6 +105,30 @@ class RunningClusterTlsTest {
             load.awaitMore();
             load.check();
         }
+    }
+
+    /** Creates a CA with 20 of its 365 days left. A new one for 20 days would raise no alarm. */
+    private static TlsIdentity expiringAuthority(Path directory) throws Exception {
+        Path file = directory.resolve("company.p12");
+        List<String> command =
+                new ArrayList<>(
+                        List.of(
+                                Path.of(System.getProperty("java.home"), "bin/keytool").toString(),
+                                "-dname",
+                                "CN=Company CA",
+                                "-keystore",
+                                file.toString(),
+                                "-storepass",
+                                PASSWORD));
+        command.addAll(
+                List.of(
+                        "-genkeypair -alias ca -keyalg EC -ext bc:c -ext ku:c=keyCertSign,cRLSign -startdate -345d -validity 365"
+                                .split(" ")));
+        assertEquals(0, new ProcessBuilder(command).inheritIO().start().waitFor());
+        KeyStore store = KeyStore.getInstance(file.toFile(), PASSWORD.toCharArray());
+        return new TlsIdentity(
+                (PrivateKey) store.getKey("ca", PASSWORD.toCharArray()),
+                List.of((X509Certificate) store.getCertificate("ca")));
     }
 
     private void awaitAllNodes(String field, String value) throws Exception {

@@ -17,6 +17,7 @@ import picocli.CommandLine.Spec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 
 /** The {@code waystation health} command. */
@@ -35,10 +36,14 @@ public final class HealthCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         Home home = GlobalOptions.of(spec).home().requireAccess();
-        if (!NodeLock.isHeld(home)
-                || NodeState.read(home)
-                        .filter(state -> state.phase() == NodeState.Phase.READY)
-                        .isEmpty()) {
+        Optional<NodeState.Phase> phase =
+                NodeLock.isHeld(home)
+                        ? NodeState.read(home).map(NodeState::phase)
+                        : Optional.empty();
+        if (phase.equals(Optional.of(NodeState.Phase.STOPPING))) {
+            throw new StartException("The node is stopping");
+        }
+        if (!phase.equals(Optional.of(NodeState.Phase.READY))) {
             throw new StartException("The node is not ready; see 'waystation status'");
         }
         if (Files.exists(home.pendingSetup())) {
