@@ -21,6 +21,8 @@ import io.waystation.spi.env.NodeEnvironment;
 import io.waystation.spi.env.SerialExecutor;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -35,6 +37,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * database and its member of the controller's Raft group.
  */
 final class VoterHost implements VoterPorts, Membership, AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(VoterHost.class);
     static final String RAFT_GROUP = "controller";
     private static final int TASKS_MAX = 10_000;
 
@@ -302,8 +306,19 @@ final class VoterHost implements VoterPorts, Membership, AutoCloseable {
         }
         isClosed = true;
         executor.close();
-        try (database) {
+        try {
             raft().close();
+        } finally {
+            closeDatabase();
+        }
+    }
+
+    /** H2 repeats the error of a failed write, which must not prevent a stop or a reopening. */
+    private void closeDatabase() {
+        try {
+            database.close();
+        } catch (WaystationException e) {
+            LOG.warn("{}", e.getMessage());
         }
     }
 }
