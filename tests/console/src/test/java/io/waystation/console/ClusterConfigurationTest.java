@@ -116,7 +116,8 @@ final class ClusterConfigurationTest {
         browser.seeText("#preview", "Minimum in-sync replicas");
         browser.picture("configuration-change");
         browser.click("#submit");
-        browser.click(Browser.tab("configuration/history"));
+        browser.seeGone("#submit");
+        browser.openPage("configuration/history");
         browser.seeText("#history", MIN_IN_SYNC + " 3 -> (unset)");
         JsonNode now = cluster.query("config", "show");
         assertEquals(4, now.path("revision").asLong());
@@ -299,6 +300,20 @@ final class ClusterConfigurationTest {
                 run("topic", "spread", TOPIC, "--groups", "g1");
                 assertEquals(Set.of("g1"), groupsWithTopic());
                 assertEquals(Set.of("g1"), send(producer, "behind "));
+                Outcome tooSoon = cluster.execute("topic", "spread", "--all");
+                assertTrue(tooSoon.err().contains("has just been deleted"), tooSoon::toString);
+                cluster.await(
+                        "its consumers have forgotten g2",
+                        () ->
+                                cluster.execute(
+                                                        "topic",
+                                                        "spread",
+                                                        TOPIC,
+                                                        "--groups",
+                                                        "g1,g2",
+                                                        "--dry-run")
+                                                .code()
+                                        == 0);
                 Outcome back = cluster.execute("topic", "spread", "--all");
                 assertEquals(0, back.code(), back::toString);
                 cluster.await(

@@ -96,7 +96,10 @@ final class TopicAssignment {
      * must be consumed first.
      */
     List<TopicMove> plan(String topic) {
-        return plan(topic, placement(topic))
+        Map<String, TopicConfig> placement = placement(topic);
+        List<TopicMove> planned = plan(topic, placement).toList();
+        requireForgotten(planned, placement);
+        return planned.stream()
                 .map(
                         move ->
                                 move.kind() == Kind.REMOVE
@@ -159,10 +162,7 @@ final class TopicAssignment {
         Map<String, TopicConfig> placement = placement(topic);
         List<TopicMove> planned = plan(topic, placement).toList();
         TopicConfig model = model(placement);
-        planned.stream()
-                .map(TopicMove::group)
-                .filter(group -> !placement.containsKey(group))
-                .forEach(group -> requireForgotten(topic, group));
+        requireForgotten(planned, placement);
         planned.stream()
                 .map(TopicMove::group)
                 .filter(group -> !placement.containsKey(group))
@@ -181,6 +181,12 @@ final class TopicAssignment {
                                         ? move
                                         : remove(move, placement.getOrDefault(move.group(), model)))
                 .toList();
+    }
+
+    private void requireForgotten(List<TopicMove> moves, Map<String, TopicConfig> placement) {
+        moves.stream()
+                .filter(move -> !placement.containsKey(move.group()))
+                .forEach(move -> requireForgotten(move.topic(), move.group()));
     }
 
     /**

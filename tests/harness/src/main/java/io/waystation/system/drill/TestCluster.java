@@ -56,7 +56,7 @@ public final class TestCluster implements AutoCloseable {
     /**
      * Warm nodes are never killed, so only a busy machine could make a master seem to have failed.
      */
-    private static final String WARM_FAILURE_DETECTION = "cluster.failureDetectionMs=10s";
+    private static final long WARM_FAILURE_DETECTION_MS = 10_000;
 
     private static @Nullable TestCluster shared;
 
@@ -109,8 +109,9 @@ public final class TestCluster implements AutoCloseable {
         try {
             cluster.start(LIMIT);
             cluster.awaitInSync(LIMIT);
-            if (isWarm) {
-                slowDownFailureDetection();
+            Long detectionMs = Long.getLong("drill.failureDetectionMs");
+            if (isWarm || detectionMs != null) {
+                setFailureDetection(isWarm ? WARM_FAILURE_DETECTION_MS : detectionMs);
             }
             return this;
         } catch (RuntimeException | AssertionError e) {
@@ -140,11 +141,11 @@ public final class TestCluster implements AutoCloseable {
         }
     }
 
-    private void slowDownFailureDetection() {
+    private void setFailureDetection(long timeMs) {
         ClusterPlan plan = cluster.plan();
         if (plan.nodes() > 1 && !plan.strategy().equals(ClusterPlan.SINGLE)) {
             awaitStable(first());
-            command(first(), "config", "set", WARM_FAILURE_DETECTION);
+            command(first(), "config", "set", "cluster.failureDetectionMs=" + timeMs);
         }
     }
 
