@@ -12,7 +12,7 @@ log=$work/log
 tell() {
   "$tree/bin/waystation" "$@" >> "$log" 2>&1 || {
     echo "Failed to create the class archives, because 'waystation $*' failed:"
-    grep -v '\[aot' "$log"
+    sed '/\[aot/d' "$log"
     "$tree/bin/waystation" local-cluster stop --dir "$work/cluster" > /dev/null 2>&1 || true
     exit 1
   }

@@ -32,6 +32,7 @@ import java.util.zip.ZipInputStream;
 @Tag("console-cluster")
 final class NodeSettingsConsoleTest {
     private static final String HOURS = "broker.retention.hours";
+    private static final String LAG = "broker.inSyncLagMs";
 
     @AutoClose private Browser browser;
     @AutoClose private ConsoleCluster cluster;
@@ -49,12 +50,12 @@ final class NodeSettingsConsoleTest {
         AuditRecords.check(test, cluster.homes());
     }
 
-    /** Returns the retention that the replicas of g1 report to the controller. */
-    private List<String> retentionHours() {
+    /** Returns the values of an option that the replicas of g1 report to the controller. */
+    private List<String> reported(String option) {
         return cluster.query("config", "show")
                 .path("entries")
                 .valueStream()
-                .filter(entry -> entry.path("key").asText().equals("group.g1.retentionHours"))
+                .filter(entry -> entry.path("key").asText().equals("group.g1." + option))
                 .flatMap(entry -> entry.path("actual").valueStream())
                 .map(JsonNode::asText)
                 .toList();
@@ -105,20 +106,20 @@ final class NodeSettingsConsoleTest {
         browser.picture("node-settings");
         browser.type("#filter", "node.zone");
         browser.seeText("#settings", "n1: west");
-        browser.type("#filter", "retention");
-        browser.rowAction("#settings", HOURS, "change");
-        browser.type("#setting-broker-retention-hours", "soon");
+        browser.type("#filter", "inSync");
+        browser.rowAction("#settings", LAG, "change");
+        browser.type("#setting-broker-inSyncLagMs", "soon");
         browser.click("#submit");
-        browser.seeText("#setting-broker-retention-hours", "This value is invalid");
+        browser.seeText("#setting-broker-inSyncLagMs", "This value is invalid");
         browser.picture("node-settings-form");
-        browser.type("#setting-broker-retention-hours", "2d");
+        browser.type("#setting-broker-inSyncLagMs", "2s");
         browser.click("#submit");
-        browser.seeText(".effect", "older than 2 d are deleted permanently");
+        browser.seeText("#preview", "2 s");
         browser.picture("node-settings-preview");
         browser.click("#submit");
-        browser.seeText("#settings", "Saved, not in effect on n1, n2, n3: 2 d");
+        browser.seeText("#settings", "Saved, not in effect on n1, n2, n3: 2 s");
         browser.picture("manual-settings");
-        assertEquals(List.of("72", "72", "72"), retentionHours());
+        assertEquals(List.of("1000", "1000", "1000"), reported("inSyncLagMs"));
 
         browser.click("#apply-settings");
         browser.seeText("#preview", "n2, n3, n1");
@@ -126,11 +127,12 @@ final class NodeSettingsConsoleTest {
         browser.seeText("#settings-status", "Restarting node n3 (2 of 3)");
         browser.picture("node-settings-restart");
         browser.until(
-                "the new retention", () -> retentionHours().equals(List.of("48", "48", "48")));
+                "the new limit",
+                () -> reported("inSyncLagMs").equals(List.of("2000", "2000", "2000")));
         // The page has reloaded by itself, still signed in, and the run ends after n1's restart.
         browser.seeEmpty("#filter");
-        browser.type("#filter", HOURS);
-        browser.seeText("#settings", "2 d");
+        browser.type("#filter", LAG);
+        browser.seeText("#settings", "2 s");
         browser.seeText("#settings-status", "All nodes have restarted");
         assertFalse(browser.sees("#settings", "not in effect"));
     }
@@ -156,7 +158,8 @@ final class NodeSettingsConsoleTest {
         browser.seeText("#preview", "保留时间");
         browser.click("#submit");
         browser.until(
-                "the new retention", () -> retentionHours().equals(List.of("168", "168", "168")));
+                "the new retention",
+                () -> reported("retentionHours").equals(List.of("168", "168", "168")));
         browser.seeText("#settings", "7 d");
         browser.picture("group-settings");
         browser.go("/configuration");
