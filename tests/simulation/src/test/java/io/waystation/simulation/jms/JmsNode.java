@@ -47,6 +47,7 @@ import io.waystation.spi.log.LogFrame;
 import io.waystation.spi.replication.ReplicaPorts;
 import io.waystation.spi.store.GroupStore;
 
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -243,10 +244,15 @@ final class JmsNode
                 Proxy.newProxyInstance(
                         type.getClassLoader(),
                         new Class<?>[] {type},
-                        (proxy, method, arguments) ->
-                                method.getName().equals(name)
-                                        ? result.get()
-                                        : method.invoke(real, arguments)));
+                        (proxy, method, arguments) -> {
+                            if (method.getName().equals(name)) {
+                                return result.get();
+                            }
+                            // The default reader calls entryAt, which may be the replaced method.
+                            return method.getName().equals("openEntries")
+                                    ? InvocationHandler.invokeDefault(proxy, method)
+                                    : method.invoke(real, arguments);
+                        }));
     }
 
     /** Returns the committed log, one Base64 line for each record, as the fixtures store it. */
