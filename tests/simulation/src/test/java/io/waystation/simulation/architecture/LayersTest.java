@@ -22,6 +22,8 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
+import com.tngtech.archunit.junit.ArchTests;
+import com.tngtech.archunit.junit.CacheMode;
 import com.tngtech.archunit.lang.ArchRule;
 
 import io.waystation.broker.group.GroupEngine;
@@ -58,7 +60,10 @@ import java.util.stream.Stream;
  */
 @AnalyzeClasses(
         packages = "io.waystation",
-        importOptions = {ImportOption.DoNotIncludeTests.class, LayersTest.Shipped.class})
+        importOptions = {ImportOption.DoNotIncludeTests.class, LayersTest.Shipped.class},
+        // The imported classes take 400 MB. If they stayed in the heap, each full collection would
+        // pause the later tests for seconds.
+        cacheMode = CacheMode.PER_CLASS)
 class LayersTest {
     private static final String SPI = "spi";
     private static final String WIRE = "wire";
@@ -112,6 +117,8 @@ class LayersTest {
                     && !location.contains("io/waystation/system");
         }
     }
+
+    @ArchTest static final ArchTests SETTINGS = ArchTests.in(ComponentSettingsRules.class);
 
     @ArchTest
     static final ArchRule NO_CLASS_INITIALIZER_LOADS_LZ4 =

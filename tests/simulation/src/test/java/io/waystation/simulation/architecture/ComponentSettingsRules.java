@@ -4,8 +4,6 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.methods;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaMethod;
-import com.tngtech.archunit.core.importer.ImportOption;
-import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
@@ -17,10 +15,7 @@ import io.waystation.spi.settings.catalog.SettingsCatalog;
  * declares, and defines no default values. A misspelt annotation element would silently read as 0
  * or null, and a default in the annotation could diverge from the one in the catalog.
  */
-@AnalyzeClasses(
-        packages = "io.waystation",
-        importOptions = {ImportOption.DoNotIncludeTests.class, LayersTest.Shipped.class})
-class ComponentSettingsTest {
+final class ComponentSettingsRules {
 
     @ArchTest
     static final ArchRule componentsReadOnlyDeclaredSettings =
@@ -41,7 +36,7 @@ class ComponentSettingsTest {
                             ArchCondition.from(
                                     DescribedPredicate.describe(
                                             "name a declared setting and have no default",
-                                            ComponentSettingsTest::readsADeclaredSetting)));
+                                            ComponentSettingsRules::readsADeclaredSetting)));
 
     private static boolean readsADeclaredSetting(JavaMethod element) {
         return element.getDefaultValue().isEmpty()
