@@ -14,18 +14,18 @@ final class FieldTable {
     /** The maximum number of fields per header. Clients send about 20. */
     static final int FIELDS_MAX = 512;
 
-    private static final int SPAN = 4;
+    private static final int SPAN = 5;
     private static final byte[] NO_BYTES = {};
     private static final int[] NO_SPANS = {};
     private static final int FIRST_BYTES = 192;
-    private static final int FIRST_SPANS = 10 * SPAN;
+    private static final int FIRST_SPANS = 16 * SPAN;
 
     private byte[] bytes;
     private int end;
 
     /**
-     * The location of each field in the byte array, as four consecutive ints: name offset, name
-     * length, value offset and value length.
+     * The location of each field in the byte array, as five consecutive ints: name offset, name
+     * length, value offset, value length, and the {@link String#hashCode} of an ASCII name.
      */
     private int[] spans = NO_SPANS;
 
@@ -83,8 +83,11 @@ final class FieldTable {
 
     /** Returns the index of the last field with the given ASCII name, or -1. */
     int find(String name) {
+        int hash = name.hashCode();
         for (int field = count - 1; field >= 0; field--) {
-            if (nameLength(field) == name.length() && matches(nameStart(field), name)) {
+            if (spans[field * SPAN + 4] == hash
+                    && nameLength(field) == name.length()
+                    && matches(nameStart(field), name)) {
                 return field;
             }
         }
@@ -149,6 +152,11 @@ final class FieldTable {
         spans[at + 1] = nameLength;
         spans[at + 2] = valueStart;
         spans[at + 3] = valueLength;
+        int hash = 0;
+        for (int i = 0; i < nameLength; i++) {
+            hash = 31 * hash + bytes[nameStart + i];
+        }
+        spans[at + 4] = hash;
         count++;
     }
 

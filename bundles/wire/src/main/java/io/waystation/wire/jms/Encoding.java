@@ -1,5 +1,8 @@
 package io.waystation.wire.jms;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,5 +37,11 @@ final class Encoding {
             at += part.length;
         }
         return bytes;
+    }
+
+    ByteBuf toBuffer(ByteBufAllocator allocator) {
+        ByteBuf buffer = allocator.ioBuffer(length);
+        parts.forEach(buffer::writeBytes);
+        return buffer;
     }
 }

@@ -1,5 +1,6 @@
 package io.waystation.wire.jms;
 
+import io.netty.buffer.ByteBufAllocator;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.Serialization;
 
@@ -231,5 +232,16 @@ public enum JmsOperation {
     /** Creates an unsigned request frame. */
     public RemotingCommand request(JmsFields fields) {
         return RemotingCommand.request(code, Serialization.BINARY).withBody(fields.encode());
+    }
+
+    /**
+     * Creates an unsigned request frame whose body can be written to a socket without another copy.
+     * The caller must send or release it.
+     */
+    public RemotingCommand request(JmsFields fields, ByteBufAllocator allocator) {
+        Encoding body = new Encoding();
+        fields.encodeTo(body);
+        return RemotingCommand.request(code, Serialization.BINARY)
+                .withBody(body.toBuffer(allocator));
     }
 }

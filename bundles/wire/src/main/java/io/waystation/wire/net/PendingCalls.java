@@ -1,7 +1,6 @@
 package io.waystation.wire.net;
 
 import io.netty.channel.EventLoop;
-import io.netty.util.collection.IntObjectHashMap;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.waystation.wire.RemotingCommand;
 
@@ -9,7 +8,9 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -22,7 +23,13 @@ final class PendingCalls {
     private final int max;
     private final EventLoop loop;
     private final AtomicInteger reserved = new AtomicInteger();
-    private final IntObjectHashMap<PendingCall> calls = new IntObjectHashMap<>();
+
+    /**
+     * Not Netty's map of ints. Consecutive ids form one run in its table, and each removal would
+     * scan all calls in flight.
+     */
+    private final Map<Integer, PendingCall> calls = new LinkedHashMap<>();
+
     private int lastOpaque;
     private @Nullable ScheduledFuture<?> timer;
     private long timerNs;

@@ -35,6 +35,9 @@ public final class Queues {
     private final LinkedHashSet<Subscription> ready = new LinkedHashSet<>();
     private final Set<String> overflowed = new LinkedHashSet<>();
 
+    /** The ids of the subscriptions whose counters have changed since the last flush. */
+    private final Set<Long> unsaved = new LinkedHashSet<>();
+
     /** Subscriptions that may have scheduled or expiring messages. */
     final Set<Subscription> timed = new LinkedHashSet<>();
 
@@ -328,7 +331,20 @@ public final class Queues {
     }
 
     private void saveCounters(Subscription subscription) {
-        rows.put(Table.COUNTERS.key(subscription.id()), subscription.counters.toRow());
+        if (unsaved.isEmpty()) {
+            rows.beforeFlush(this::writeCounters);
+        }
+        unsaved.add(subscription.id());
+    }
+
+    private void writeCounters() {
+        for (long id : unsaved) {
+            Subscription subscription = catalog.subscription(id);
+            if (subscription != null) {
+                rows.put(Table.COUNTERS.key(id), subscription.counters.toRow());
+            }
+        }
+        unsaved.clear();
     }
 
     private static byte[] expiryKey(long subscription, QueuedMessage message) {

@@ -8,8 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.NavigableMap;
-import java.util.TreeMap;
+import java.util.SequencedMap;
 
 /** The broker's state of a JMS connection. It survives reconnects and master failovers. */
 public final class ClientConnection {
@@ -36,7 +35,7 @@ public final class ClientConnection {
 
     final Map<Long, QueueConsumer> consumers = new LinkedHashMap<>();
     final Map<Long, QueueSet> queueSets = new LinkedHashMap<>();
-    final NavigableMap<Long, Delivery> deliveries = new TreeMap<>();
+    final SequencedMap<Long, Delivery> deliveries = new LinkedHashMap<>();
     final Map<Long, Work> transactions = new LinkedHashMap<>();
     final Map<Long, Uploads.Upload> uploads = new LinkedHashMap<>();
 

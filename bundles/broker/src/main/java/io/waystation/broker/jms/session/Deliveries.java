@@ -15,7 +15,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -116,7 +116,7 @@ final class Deliveries {
 
     /**
      * Adds a stored delivery to the in-memory indexes of its connection, consumer and message
-     * group.
+     * group. Deliveries must be added in the order of their ids, which those indexes keep.
      *
      * @param connection the connection that holds the delivery, or null if an XA branch holds it
      */
@@ -199,11 +199,14 @@ final class Deliveries {
      * their delivery count.
      */
     void releaseAfter(
-            ClientConnection connection, NavigableMap<Long, Delivery> held, long lastKept) {
-        release(
-                connection,
-                Outcome.UNSEEN,
-                held.tailMap(lastKept, false).values().stream().mapToLong(Delivery::id).toArray());
+            ClientConnection connection, SequencedMap<Long, Delivery> held, long lastKept) {
+        long[] ids =
+                held.reversed().keySet().stream()
+                        .mapToLong(id -> id)
+                        .takeWhile(id -> id > lastKept)
+                        .sorted()
+                        .toArray();
+        release(connection, Outcome.UNSEEN, ids);
     }
 
     /**

@@ -7,9 +7,9 @@ import io.waystation.broker.jms.queue.Subscription;
 import org.jspecify.annotations.Nullable;
 
 import java.util.HashSet;
-import java.util.NavigableMap;
+import java.util.LinkedHashMap;
+import java.util.SequencedMap;
 import java.util.Set;
-import java.util.TreeMap;
 
 /** A consumer of a subscription. */
 final class QueueConsumer implements Backoff.Receiver {
@@ -20,7 +20,7 @@ final class QueueConsumer implements Backoff.Receiver {
     final long clientNumber;
 
     final Cursor cursor;
-    final NavigableMap<Long, Delivery> deliveries = new TreeMap<>();
+    final SequencedMap<Long, Delivery> deliveries = new LinkedHashMap<>();
 
     /** For an exclusive consumer, the ids of its deliveries that have moved to an XA branch. */
     final Set<Long> detached = new HashSet<>();

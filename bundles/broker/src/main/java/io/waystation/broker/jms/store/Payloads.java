@@ -43,6 +43,7 @@ public final class Payloads {
     private final LongConsumer onDamaged;
     private final Map<Long, byte[]> uncommitted = new HashMap<>();
     private long liveBytes;
+    private boolean isTotalSaved = true;
     private @Nullable EntryReader batch;
 
     /** A {@link Table#PAYLOAD} row. */
@@ -247,6 +248,14 @@ public final class Payloads {
 
     private void addLiveBytes(int bytes) {
         liveBytes += bytes;
+        if (isTotalSaved) {
+            isTotalSaved = false;
+            rows.beforeFlush(this::saveTotal);
+        }
+    }
+
+    private void saveTotal() {
+        isTotalSaved = true;
         rows.put(Table.PAYLOAD_BYTES.key(), new RowWriter().number(liveBytes));
     }
 }

@@ -120,7 +120,7 @@ final class PendingChanges {
         } else {
             flushed.putAll(unflushed);
         }
-        unflushed = new LinkedHashMap<>();
+        unflushed = LinkedHashMap.newLinkedHashMap(changes.size());
         return changes;
     }
 

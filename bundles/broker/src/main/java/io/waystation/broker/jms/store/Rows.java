@@ -34,6 +34,7 @@ public final class Rows {
     private final CommittedRows committed;
     private final Consumer<Refusal> onFailure;
     private final PendingChanges pending = new PendingChanges();
+    private final List<Runnable> flushActions = new ArrayList<>();
     private final List<Runnable> commitActions = new ArrayList<>();
     private int unflushedBytes;
     private final long plausibleIdMax;
@@ -149,6 +150,14 @@ public final class Rows {
     }
 
     /**
+     * Runs an action at the start of the next flush. A total that changes with every message can
+     * thus be written once, and still in the same log entry as those messages.
+     */
+    public void beforeFlush(Runnable action) {
+        flushActions.add(action);
+    }
+
+    /**
      * Runs an action once all row changes made so far are committed. Actions run in the order of
      * registration, and are dropped if the commit fails.
      */
@@ -168,7 +177,7 @@ public final class Rows {
 
     /** Appends the accumulated changes to the log. */
     public void flush() {
-        if (pending.hasUnflushed() || !commitActions.isEmpty()) {
+        if (pending.hasUnflushed() || !flushActions.isEmpty() || !commitActions.isEmpty()) {
             flush(null);
         }
     }
@@ -181,6 +190,8 @@ public final class Rows {
         if (!isOpen) {
             return;
         }
+        flushActions.forEach(Runnable::run);
+        flushActions.clear();
         List<Change> changes = pending.flush();
         List<Runnable> actions = List.copyOf(commitActions);
 

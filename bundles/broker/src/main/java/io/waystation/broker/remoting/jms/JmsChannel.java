@@ -1,5 +1,6 @@
 package io.waystation.broker.remoting.jms;
 
+import io.netty.buffer.PooledByteBufAllocator;
 import io.waystation.broker.jms.session.ClientLink;
 import io.waystation.broker.rate.RateLimits;
 import io.waystation.broker.remoting.session.ClientProfile;
@@ -67,7 +68,8 @@ final class JmsChannel implements ClientLink {
     @Override
     public void deliver(JmsFields deliveries) {
         if (isOpen()) {
-            channel.sendOneWay(JmsOperation.DELIVER.request(deliveries));
+            channel.sendOneWay(
+                    JmsOperation.DELIVER.request(deliveries, PooledByteBufAllocator.DEFAULT));
         }
     }
 
