@@ -393,6 +393,20 @@ class NodeProcessTest {
     @Test
     @Tag("full")
     @Tag("node")
+    void overridesAClassPathInTheJvmOptions() throws IOException {
+        Files.createDirectories(home.resolve("etc"));
+        Files.writeString(
+                home.resolve("etc/jvm.options"),
+                Files.readString(tree.root().resolve("etc/jvm.options"))
+                        + "-Djava.class.path=other.jar\n");
+        try (NodeProcess node = NodeProcess.start(tree, home, "run", "-D", "nameserver.port=0")) {
+            assertTrue(node.awaitReady().startsWith("READY node=node-1"), node::err);
+        }
+    }
+
+    @Test
+    @Tag("full")
+    @Tag("node")
     void reportsBundleThatHangsDuringShutdown() throws IOException {
         Files.createDirectories(home.resolve("etc"));
         Files.writeString(
