@@ -2,7 +2,6 @@ package io.waystation.webapp.ui;
 
 import com.vaadin.flow.component.grid.ColumnTextAlign;
 import com.vaadin.flow.component.grid.Grid;
-import com.vaadin.flow.data.provider.DataChangeEvent;
 import com.vaadin.flow.data.renderer.LitRenderer;
 
 import io.waystation.management.Action;
@@ -24,11 +23,8 @@ import java.util.stream.Collectors;
  * @param <T> the row type
  */
 public final class RowActions<T> {
-    private static final int CELL_PADDING_PX = 22;
     private static final int BUTTON_PADDING_PX = 14;
     private static final int MENU_BUTTON_PX = 28;
-    private static final int LETTER_PX = 7;
-    private static final int IDEOGRAPH_PX = 13;
 
     private final ConsoleView view;
     private final List<Entry<T>> entries = new ArrayList<>();
@@ -102,12 +98,7 @@ public final class RowActions<T> {
                         .setFrozenToEnd(true)
                         .setTextAlign(ColumnTextAlign.END);
         fit(column, rows);
-        rows.addDataProviderListener(
-                event -> {
-                    if (!(event instanceof DataChangeEvent.DataRefreshEvent<?>)) {
-                        fit(column, rows);
-                    }
-                });
+        rows.whenReplaced(() -> fit(column, rows));
     }
 
     /**
@@ -116,17 +107,14 @@ public final class RowActions<T> {
      */
     private void fit(Grid.Column<T> column, Rows<T> rows) {
         int widest = rows.getItems().stream().mapToInt(this::widthPx).max().orElse(0);
-        column.setWidth(CELL_PADDING_PX + widest + "px");
+        column.setWidth(TextWidth.CELL_PADDING_PX + widest + "px");
     }
 
     private int widthPx(T row) {
         int width = hasMenu(row) ? MENU_BUTTON_PX : 0;
         for (Entry<T> entry : entries) {
             if (!entry.isInMenu && entry.applies.test(row)) {
-                boolean isChinese = Character.isIdeographic(entry.label.charAt(0));
-                width +=
-                        BUTTON_PADDING_PX
-                                + entry.label.length() * (isChinese ? IDEOGRAPH_PX : LETTER_PX);
+                width += BUTTON_PADDING_PX + TextWidth.px(entry.label);
             }
         }
         return width;

@@ -1,5 +1,6 @@
 package io.waystation.webapp.ui;
 
+import com.vaadin.flow.data.provider.DataChangeEvent;
 import com.vaadin.flow.data.provider.ListDataProvider;
 
 import java.util.ArrayList;
@@ -38,6 +39,16 @@ public final class Rows<T> extends ListDataProvider<T> {
         getItems().clear();
         getItems().addAll(rows);
         refreshAll();
+    }
+
+    /** Calls the listener after all rows were refreshed, but not after a single one was. */
+    void whenReplaced(Runnable listener) {
+        addDataProviderListener(
+                event -> {
+                    if (!(event instanceof DataChangeEvent.DataRefreshEvent<?>)) {
+                        listener.run();
+                    }
+                });
     }
 
     /** Returns the latest data of the row with the given name. */

@@ -19,6 +19,7 @@ import io.waystation.webapp.ui.DataGrid;
 import io.waystation.webapp.ui.Form;
 import io.waystation.webapp.ui.Formats;
 import io.waystation.webapp.ui.Links;
+import io.waystation.webapp.ui.LongList;
 import io.waystation.webapp.ui.MainLayout;
 import io.waystation.webapp.ui.RowActions;
 import io.waystation.webapp.ui.Rows;
@@ -56,6 +57,7 @@ public final class GroupsView extends ConsoleView {
                 Formats::decimal);
         deadLetters.addColumn();
         grid.number("groups.retries", group -> (long) group.retriesMax());
+        LongList.configure(grid, rows);
         DeletedDialog.addTo(this, DeletedObject.Kind.GROUP);
         action(ConsumerGroups.CREATE_GROUP, "create-group", this::create)
                 .addThemeVariants(ButtonVariant.LUMO_PRIMARY);

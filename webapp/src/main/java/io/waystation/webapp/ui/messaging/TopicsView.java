@@ -13,6 +13,7 @@ import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.DataGrid;
 import io.waystation.webapp.ui.Formats;
 import io.waystation.webapp.ui.Links;
+import io.waystation.webapp.ui.LongList;
 import io.waystation.webapp.ui.MainLayout;
 import io.waystation.webapp.ui.RowActions;
 import io.waystation.webapp.ui.Rows;
@@ -52,6 +53,7 @@ public final class TopicsView extends ConsoleView {
                         topic.writeQueues() == 0
                                 ? getTranslation("topics.isDrained")
                                 : yesOrNo(topic.writable()));
+        LongList.configure(grid, rows);
         all.addValueChangeListener(event -> attempt(this::refresh));
         addToBar(all);
         DeletedDialog.addTo(this, DeletedObject.Kind.TOPIC);
