@@ -106,6 +106,19 @@ final class RetentionCommandsTest {
     }
 
     @Test
+    void theLimitsOfATopicNameTheirPolicies() throws Exception {
+        create("jobs-eu");
+        run("retention set jobs* --until-consumed 3d");
+        run("retention set jobs-eu --quota 1GB");
+
+        String limits = run("retention limits jobs-eu").replaceAll(" +", " ");
+
+        assertTrue(limits.contains("untilConsumed 3d jobs* fresh+g1"), limits);
+        assertTrue(limits.contains("quota 1GiB jobs-eu fresh+g1"), limits);
+        assertThrows(NodeApi.Refused.class, () -> run("retention limits absent"));
+    }
+
+    @Test
     void thePoliciesOfAFileAreJudgedTogether() throws Exception {
         create("bulk-payments");
         for (int i = 0; i < 20; i++) {

@@ -23,6 +23,7 @@ import java.util.Map;
             RetentionCommand.Resume.class,
             RetentionCommand.Confirm.class,
             TopicRetentionCommands.ListAll.class,
+            TopicRetentionCommands.Limits.class,
             TopicRetentionCommands.Put.class,
             TopicRetentionCommands.Delete.class,
             TopicRetentionCommands.Purge.class,
@@ -54,7 +55,7 @@ public final class RetentionCommand extends CommandGroup {
             name = "show",
             description =
                     "Shows a broker group's limits, disk use, a pause of age retention, and deleted"
-                            + " unread messages.")
+                            + " unread messages. In a pipe, only --json has the limits.")
     static final class Show extends ConsoleCommand {
         @Parameters(paramLabel = "GROUP", description = "Broker group.")
         private String group = "";

@@ -90,6 +90,24 @@ final class TopicRetentionCommands {
     static final class ListAll extends RequestCommand {}
 
     @Command(
+            name = "limits",
+            description =
+                    "Shows the limits that apply to a topic. Those without a policy come from the"
+                            + " broker group.")
+    static final class Limits extends ConsoleCommand {
+        @Parameters(paramLabel = "TOPIC", description = "Name of the topic.")
+        private String topic = "";
+
+        @Override
+        public void run(ApiClient client) {
+            JsonNode summary = client.get("/topics/" + ApiClient.encoded(topic) + "/summary");
+            print(summary.path("limits"), "name", "value", "policy", "brokerGroups");
+            summary.path("problems").forEach(problem -> err().println(problem.asText()));
+            err().flush();
+        }
+    }
+
+    @Command(
             name = "set",
             description = {
                 "Creates or changes a topic policy, and prints what it deletes at once.",
@@ -159,8 +177,9 @@ final class TopicRetentionCommands {
             conclude(this, consent, "The policy is set.");
             if (untilConsumed != null && !untilConsumed.isEmpty() && !isJson()) {
                 err().println(
-                                "Readers that keep their own offsets, such as broadcasting ones,"
-                                        + " have only "
+                                "An age or a size of the policy still deletes unread messages."
+                                    + " Readers that keep their own offsets, such as broadcasting"
+                                    + " ones, have only "
                                         + untilConsumed
                                         + " to read a message. Those that are offline are not"
                                         + " listed.");
