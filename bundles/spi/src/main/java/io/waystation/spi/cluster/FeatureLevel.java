@@ -23,7 +23,7 @@ public record FeatureLevel(int number) {
     /** The formats added by the fourth release, 1.0.0. */
     public static final FeatureLevel V4 = new FeatureLevel(4);
 
-    /** The formats added by 1.1.0, which is not released yet. New formats go into this level. */
+    /** The formats added by the fifth release, 1.1.0. */
     public static final FeatureLevel V5 = new FeatureLevel(5);
 
     /**
