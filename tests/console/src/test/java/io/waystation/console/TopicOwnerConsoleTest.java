@@ -54,6 +54,8 @@ import javax.jms.JMSContext;
 @Tag("console")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class TopicOwnerConsoleTest {
+    private static final String FIRST_CHART =
+            "const it = document.querySelector('waystation-chart:not([hidden])'); ";
     private final List<String> teamNotifications = new CopyOnWriteArrayList<>();
     @AutoClose private Browser browser;
     @AutoClose private Waystation client;
@@ -349,26 +351,20 @@ final class TopicOwnerConsoleTest {
         browser.seeText("#search-results", "Topics › Retention");
 
         browser.go("/charts");
-        String chart = "document.querySelector('waystation-chart:not([hidden])')";
         browser.until(
-                "some history",
-                () ->
-                        Boolean.TRUE.equals(
-                                browser.script(
-                                        "return %1$s.times[1] - %1$s.times[0] >= 40"
-                                                .formatted(chart))));
-        Object start = browser.script("return " + chart + ".times[0]");
+                "history in the middle of the chart",
+                () -> isTrueOfChart("it.plot.data[1][it.plot.data[0].length >> 1] != null"));
+        // The start is no criterion, because the chart of a young node moves with the time.
+        String length = "it.times[1] - it.times[0]";
+        Object whole = browser.script(FIRST_CHART + "return " + length);
         browser.dragAcross("waystation-chart:not([hidden]) .u-over");
-        browser.until(
-                "a later start",
-                () ->
-                        Boolean.TRUE.equals(
-                                browser.script(
-                                        "return " + chart + ".times[0] > arguments[0]", start)));
+        browser.until("a shorter range", () -> isTrueOfChart(length + " < " + whole + " / 2"));
         browser.click("#zoom-out");
-        browser.until(
-                "the first start",
-                () -> start.equals(browser.script("return " + chart + ".times[0]")));
+        browser.until("the whole range", () -> isTrueOfChart(length + " >= " + whole));
+    }
+
+    private boolean isTrueOfChart(String condition) {
+        return Boolean.TRUE.equals(browser.script(FIRST_CHART + "return it?.plot && " + condition));
     }
 
     private static final class Undecided implements TransactionListener {

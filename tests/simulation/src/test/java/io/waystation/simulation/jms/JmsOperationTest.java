@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 
 import io.waystation.client.ClientOptions;
 import io.waystation.client.Waystation;
+import io.waystation.client.WaystationException;
 import io.waystation.jms.WaystationConnectionFactory;
 import io.waystation.management.monitoring.prometheus.Monitoring;
 import io.waystation.management.service.Management;
@@ -49,6 +50,7 @@ final class JmsOperationTest {
         try (EmbeddedCluster cluster =
                         new EmbeddedCluster(directory, EmbeddedCluster.Shape.LISTED, 3, Map.of());
                 Waystation client = Waystation.connect(ClientOptions.of(cluster.nameServer()))) {
+            cluster.await("a broker group that offers JMS", () -> isJmsOffered(client));
             assertFalse(client.admin().isJmsInUse());
             cluster.admin().post("/settings", Map.of("JMS_BACKLOG_MESSAGES", "5"));
             try (JMSContext jms = connect(cluster)) {
@@ -286,5 +288,15 @@ final class JmsOperationTest {
                         JmsSeries.in(monitoring.scrape())
                                 .entrySet()
                                 .containsAll(expected.entrySet()));
+    }
+
+    /** The name server learns the route of JMS only after the first election. */
+    private static boolean isJmsOffered(Waystation client) {
+        try {
+            boolean unused = client.admin().isJmsInUse();
+            return true;
+        } catch (WaystationException noRoute) {
+            return false;
+        }
     }
 }
