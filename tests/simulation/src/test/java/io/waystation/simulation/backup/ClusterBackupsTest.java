@@ -252,11 +252,13 @@ final class ClusterBackupsTest {
         assertEquals(bytesIn(copy), run.path("bytes").asLong());
         assertEquals(bytesIn(copy), status.at("/groups/0/bytes").asLong());
         assertEquals(backup.groups().getFirst().node(), status.at("/groups/0/node").asText());
-        // Besides the group's data, a run stores the list of its files and the controller's state.
+        // Besides the group's data, a run stores the list of its files, the controller's state,
+        // and the plugins with the audit log.
         assertEquals(
                 bytesIn(target.resolve(backup.clusterId()).resolve("data").resolve(backup.run()))
                         - backup.groups().getFirst().index().bytes()
-                        - backup.controller().bytes(),
+                        - backup.controller().bytes()
+                        - backup.attachments().stream().mapToLong(blob -> blob.bytes()).sum(),
                 run.path("bytesAdded").asLong());
     }
 
