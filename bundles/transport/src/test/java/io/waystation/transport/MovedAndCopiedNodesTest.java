@@ -91,7 +91,8 @@ final class MovedAndCopiedNodesTest {
         homes.start("n2", "n3");
         await(() -> homes.node("n2").generation(replaced) == 1);
         homes.stop("n2", "n3");
-        homes.start("n2");
+        // n2 may not have joined yet. If it listed only itself, it would create its own cluster.
+        homes.start("n2", "n3");
 
         assertEquals("n1 1\nn1 1\n", Homes.read(homes.data("n2").resolve(Generations.FILE)));
         assertThrows(WaystationException.class, () -> homes.start("n1", "n2"));
