@@ -147,6 +147,9 @@
               <goal>test-jar</goal>
             </goals>
             <configuration>
+              <!-- Maven resolves test dependencies even in a build without test code. -->
+              <skip>false</skip>
+              <skipIfEmpty>false</skipIfEmpty>
               <includes>
                 <include>io/waystation/broker/memory/**</include>
                 <include>io/waystation/broker/group/GroupFixture*</include>
