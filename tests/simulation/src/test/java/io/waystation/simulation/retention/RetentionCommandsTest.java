@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 
 import io.waystation.client.ClientOptions;
 import io.waystation.client.Message;
@@ -119,6 +120,38 @@ final class RetentionCommandsTest {
     }
 
     @Test
+    void reportsNameABrokerGroupThatIsDown(@TempDir Path directory) throws Exception {
+        try (EmbeddedCluster own =
+                new EmbeddedCluster(directory, EmbeddedCluster.Shape.LISTED, 3, Map.of())) {
+            own.detectFailuresSlowly();
+            own.handOverTo(own.ids().getFirst());
+            own.send("first");
+            own.admin()
+                    .post(
+                            "/broker-groups/lonely/create",
+                            Map.of("members", List.of(own.ids().getLast())));
+            own.await(
+                    "the new group",
+                    () ->
+                            own.admin()
+                                    .get("/broker-groups")
+                                    .findValuesAsText("name")
+                                    .contains("lonely"));
+            own.nodes.getLast().kill();
+
+            for (String report : List.of("limits", "removals")) {
+                String command = "retention " + report + " orders";
+                String text = run(own, command);
+                JsonNode json = new ObjectMapper().readTree(run(own, command + " --json"));
+
+                assertTrue(text.lines().toList().getLast().contains("lonely"), text);
+                assertTrue(json.at("/0/problems/0").asText().contains("lonely"), json::toString);
+                assertTrue(json.at("/0/" + report).isArray(), json::toString);
+            }
+        }
+    }
+
+    @Test
     void thePoliciesOfAFileAreJudgedTogether() throws Exception {
         create("bulk-payments");
         for (int i = 0; i < 20; i++) {
@@ -200,6 +233,10 @@ final class RetentionCommandsTest {
     }
 
     private String run(String command) throws IOException {
+        return run(cluster, command);
+    }
+
+    private static String run(EmbeddedCluster cluster, String command) throws IOException {
         try (ApiPort port = new ApiPort(cluster.nodes.getFirst())) {
             port.signInAsAdministrator();
             return cluster.nodes.getFirst().execute(command.split(" "));

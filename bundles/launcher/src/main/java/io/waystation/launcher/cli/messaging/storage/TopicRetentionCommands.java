@@ -28,6 +28,21 @@ final class TopicRetentionCommands {
 
     private TopicRetentionCommands() {}
 
+    /**
+     * Prints the array {@code rows} of a response as a table, and names the broker groups that did
+     * not respond on standard error. With {@code --json}, it prints the whole response instead.
+     */
+    private static void printReport(
+            ConsoleCommand command, JsonNode report, String rows, String... columns) {
+        if (command.isJson()) {
+            command.printOne(report);
+            return;
+        }
+        command.print(report.path(rows), columns);
+        report.path("problems").forEach(problem -> command.err().println(problem.asText()));
+        command.err().flush();
+    }
+
     /** Prints the effective limits before and after, and whose producers are refused. */
     private static void explain(ConsoleCommand command, JsonNode effect) {
         if (command.isJson()) {
@@ -101,9 +116,7 @@ final class TopicRetentionCommands {
         @Override
         public void run(ApiClient client) {
             JsonNode summary = client.get("/topics/" + ApiClient.encoded(topic) + "/summary");
-            print(summary.path("limits"), "name", "value", "policy", "brokerGroups");
-            summary.path("problems").forEach(problem -> err().println(problem.asText()));
-            err().flush();
+            printReport(this, summary, "limits", "name", "value", "policy", "brokerGroups");
         }
     }
 
@@ -258,12 +271,10 @@ final class TopicRetentionCommands {
         @Override
         public void run(ApiClient client) {
             JsonNode report = client.get("/topics/" + ApiClient.encoded(topic) + "/removals");
-            if (isJson()) {
-                printOne(report);
-                return;
-            }
-            print(
-                    report.path("removals"),
+            printReport(
+                    this,
+                    report,
+                    "removals",
                     "brokerGroup",
                     "cause",
                     "origin",
@@ -271,8 +282,6 @@ final class TopicRetentionCommands {
                     "unread",
                     "firstAtMs",
                     "lastAtMs");
-            report.path("problems").forEach(problem -> err().println(problem.asText()));
-            err().flush();
         }
     }
 
