@@ -53,12 +53,16 @@ final class Descendants {
         return nodes;
     }
 
+    /** Also kills their descendants that have a new environment, such as a container's init. */
     void killAll() {
-        for (long pid : pids()) {
-            if (read(pid, "environ").contains(marker)) {
-                ProcessHandle.of(pid).ifPresent(ProcessHandle::destroyForcibly);
-            }
-        }
+        // The list is complete before the first kill, because an orphan gets another parent.
+        List<ProcessHandle> processes =
+                pids().stream()
+                        .filter(pid -> read(pid, "environ").contains(marker))
+                        .flatMap(pid -> ProcessHandle.of(pid).stream())
+                        .flatMap(marked -> Stream.concat(Stream.of(marked), marked.descendants()))
+                        .toList();
+        processes.forEach(ProcessHandle::destroyForcibly);
     }
 
     private static List<Long> pids() {

@@ -2,6 +2,7 @@ package io.waystation.runner;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -13,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /** Runs jobs whose JVM is a shell script, which appends its events to {@code $2/events}. */
@@ -70,25 +72,51 @@ final class JobTest {
                         until [ -e "$2/go" ]; do sleep 0.01; done
                         printf 'A\\t1\\t1\\t0\\t0\\t\\n(end)\\n'
                         """);
-        Path pid = directory.resolve("pid");
-        while (!Files.exists(pid) || Files.size(pid) == 0) {
-            LockSupport.parkNanos(POLL_NS);
-        }
+        Path node = awaitProcess();
         assertFalse(job.poll());
-        Path environment = Path.of("/proc", Files.readString(pid).strip(), "environ");
         Files.createFile(directory.resolve("go"));
 
         awaitEnd(job);
 
         assertEquals(1, results.get("A").starts());
-        while (isRunning(environment)) {
+        assertExits(node);
+    }
+
+    @Test
+    void anInterruptionEndsAProcessWithANewEnvironment() throws IOException {
+        Job job =
+                start(
+                        """
+                        (env -i setsid sh -c 'echo $$ > "$0/pid"; while [ -d "$0" ]; do sleep 1; done' "$2" & wait) &
+                        wait
+                        """);
+        Path container = awaitProcess();
+
+        job.kill();
+
+        assertExits(container);
+    }
+
+    /** Returns the directory in /proc of the process that writes its id to {@code $2/pid}. */
+    private Path awaitProcess() throws IOException {
+        Path pid = directory.resolve("pid");
+        while (!Files.exists(pid) || Files.size(pid) == 0) {
+            LockSupport.parkNanos(POLL_NS);
+        }
+        return Path.of("/proc", Files.readString(pid).strip());
+    }
+
+    private static void assertExits(Path process) {
+        long deadlineNs = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+        while (isRunning(process)) {
+            assertTrue(System.nanoTime() - deadlineNs < 0, process + " is still running");
             LockSupport.parkNanos(POLL_NS);
         }
     }
 
-    private static boolean isRunning(Path environment) {
+    private static boolean isRunning(Path process) {
         try {
-            return Files.readAllBytes(environment).length > 0;
+            return Files.readAllBytes(process.resolve("cmdline")).length > 0;
         } catch (IOException exited) {
             return false;
         }
