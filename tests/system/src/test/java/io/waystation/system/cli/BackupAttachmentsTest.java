@@ -18,9 +18,7 @@ import io.waystation.system.server.ServerKind;
 import io.waystation.system.server.ServerSettings;
 
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -32,6 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.spi.ToolProvider;
 
 /** Restores the backup of a lost node on a new one, and looks for its plugins and its audit log. */
 @Tag("full")
@@ -39,6 +38,8 @@ import java.util.concurrent.Callable;
 final class BackupAttachmentsTest {
     private static final Path SAMPLE =
             Locations.root().resolve("plugins/sample-strategy/target/sample-strategy-1.0.0.jar");
+    private static final Path RECORDED =
+            Locations.root().resolve("tests/system/releases/backups-level-5.zip");
 
     private final int lostPort = FreePorts.allocate(1);
     private final int freshPort = FreePorts.allocate(1);
@@ -52,44 +53,31 @@ final class BackupAttachmentsTest {
                 ServerSettings.defaults().asProcess().with(List.of("console.port=" + consolePort)));
     }
 
-    @BeforeEach
-    void installPlugins() throws Exception {
-        start(lost, lostPort);
-        succeed(asAdministrator(lost, "plugin", "install", SAMPLE.toString()));
-        succeed(asAdministrator(lost, "plugin", "install", "protocol-http"));
-    }
-
     @AfterEach
     void stop() {
         lost.close();
         fresh.close();
     }
 
-    @Test
-    void aRunningNodeRestoresThemFromAClusterBackup() throws Exception {
-        succeed(
-                asAdministrator(
-                        lost,
-                        "backup",
-                        "schedule",
-                        "--interval-minutes=0",
-                        "--target",
-                        directory.toString()));
-        succeed(asAdministrator(lost, "backup", "now"));
-        lost.killIdle();
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRunningNodeRestoresThemFromAClusterBackup(boolean isRecorded) throws Exception {
+        Path target = isRecorded ? recorded("cluster") : clusterBackup();
         start(fresh, freshPort);
         succeed(asAdministrator(fresh, "plugin", "install", "migration-jms"));
 
         succeed(
                 asAdministrator(
-                        fresh, "cluster", "restore", "--yes", "--target", directory.toString()));
+                        fresh, "cluster", "restore", "--yes", "--target", target.toString()));
 
         assertRestored(3, "protocol-http", "migration-jms");
     }
 
-    @Test
-    void anOfflineRestoreTakesThemFromANodeBackup() throws Exception {
-        Path backup = nodeBackup();
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anOfflineRestoreTakesThemFromANodeBackup(boolean isRecorded) throws Exception {
+        Path backup = isRecorded ? recorded("node") : nodeBackup();
+        createFreshHome();
         succeed(run(fresh, "backup", "verify", backup.toString()));
 
         succeed(run(fresh, "backup", "restore", "--replace", "--settings", backup.toString()));
@@ -102,6 +90,7 @@ final class BackupAttachmentsTest {
     @ValueSource(booleans = {false, true})
     void theirDamageOrLossIsReportedAndDoesNotPreventTheRestore(boolean isLost) throws Exception {
         Path backup = nodeBackup();
+        createFreshHome();
         byte[] zip = Files.readAllBytes(backup.resolve("attachments.zip"));
         zip[zip.length / 2] ^= 1;
         Files.write(backup.resolve("attachments.zip"), zip);
@@ -122,16 +111,46 @@ final class BackupAttachmentsTest {
         }
     }
 
-    /**
-     * Backs the first node up and stops it, and leaves the second one stopped with its settings.
-     */
+    /** Unpacks the backups that a build of feature level 5 wrote, and returns one of them. */
+    private Path recorded(String name) {
+        ToolProvider jar = ToolProvider.findFirst("jar").orElseThrow();
+        String[] arguments = {"--extract", "--file=" + RECORDED, "--dir=" + directory};
+        assertEquals(0, jar.run(System.out, System.err, arguments));
+        return directory.resolve(name);
+    }
+
+    private Path clusterBackup() throws Exception {
+        startWithPlugins();
+        succeed(
+                asAdministrator(
+                        lost,
+                        "backup",
+                        "schedule",
+                        "--interval-minutes=0",
+                        "--target",
+                        directory.toString()));
+        succeed(asAdministrator(lost, "backup", "now"));
+        lost.killIdle();
+        return directory;
+    }
+
     private Path nodeBackup() throws Exception {
+        startWithPlugins();
         Path backup = directory.resolve("backup");
         succeed(run(lost, "backup", "create", "--to", backup.toString()));
         lost.killIdle();
+        return backup;
+    }
+
+    private void startWithPlugins() throws Exception {
+        start(lost, lostPort);
+        succeed(asAdministrator(lost, "plugin", "install", SAMPLE.toString()));
+        succeed(asAdministrator(lost, "plugin", "install", "protocol-http"));
+    }
+
+    private void createFreshHome() throws Exception {
         fresh.start();
         fresh.killIdle();
-        return backup;
     }
 
     private void assertRestored(int installations, String... optionalPlugins) throws Exception {
