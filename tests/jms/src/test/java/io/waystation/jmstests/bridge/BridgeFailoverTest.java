@@ -80,7 +80,8 @@ final class BridgeFailoverTest extends BridgeFixture {
         String in = admin.bridge(Vendor.ACTIVEMQ, "INBOUND", "joined");
         String joined = cluster.cluster().add(TestCluster.LIMIT);
         admin.api().post("/broker-groups/g1/add-replica", Map.of("node", joined));
-        cluster.cluster().handOver("g1", joined, TestCluster.LIMIT);
+        BridgeAdmin.await(() -> admin.api().get("/broker-groups"), TestCluster::areStable);
+        admin.api().post("/broker-groups/g1/hand-over", Map.of("to", joined));
         admin.await(in, "node", joined);
         try (Application theirs = brokers.get(Vendor.ACTIVEMQ).connect();
                 Application ours = connect()) {

@@ -18,6 +18,7 @@ import io.waystation.simulation.embedded.ApiPort;
 import io.waystation.simulation.embedded.EmbeddedCluster;
 import io.waystation.simulation.embedded.EmbeddedNode;
 import io.waystation.simulation.embedded.NodeApi;
+import io.waystation.wire.ResponseCode;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -295,7 +296,10 @@ final class JmsOperationTest {
         try {
             boolean unused = client.admin().isJmsInUse();
             return true;
-        } catch (WaystationException noRoute) {
+        } catch (WaystationException e) {
+            if (e.responseCode() != ResponseCode.TOPIC_NOT_EXIST) {
+                throw e;
+            }
             return false;
         }
     }

@@ -19,8 +19,8 @@ import io.waystation.apiclient.ApiException;
 import io.waystation.drill.cluster.FreePorts;
 import io.waystation.system.client.ClientVersion;
 import io.waystation.system.client.Outgoing;
+import io.waystation.system.client.PullConsumer;
 import io.waystation.system.client.PushConsumer;
-import io.waystation.system.client.QueueRef;
 import io.waystation.system.client.RocketClient;
 import io.waystation.system.client.Sent;
 import io.waystation.system.drill.TestCluster;
@@ -422,8 +422,10 @@ final class RocketMqMigrationTest {
     /** A new master of RocketMQ can replay a retry, and so store the dead letter once more. */
     private long deadLettersAtSource() {
         try (RocketClient client = version.connect(from(), source.user())) {
-            QueueRef queue = new QueueRef("%DLQ%" + PUSH + "-readers", THERE + "a", 0);
-            return client.pullConsumer("counter").maxOffset(queue);
+            PullConsumer counter = client.pullConsumer("counter");
+            return counter.queues("%DLQ%" + PUSH + "-readers").stream()
+                    .mapToLong(counter::maxOffset)
+                    .sum();
         }
     }
 

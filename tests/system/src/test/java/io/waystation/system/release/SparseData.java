@@ -57,13 +57,9 @@ record SparseData(Deployment nodes) {
         assertEquals(ROUNDS * PURGED_PER_ROUND, verifyMessages());
     }
 
-    /** A restore into a cluster skips offsets, so that the purged topic starts later. */
+    /** A restore skips offsets, so that the purged topic starts later. */
     void verifyRestored() throws IOException {
-        if (nodes.isStandalone()) {
-            verify();
-        } else {
-            assertTrue(verifyMessages() > 1L << 44);
-        }
+        assertTrue(verifyMessages() > 1L << 44);
     }
 
     /** Returns the first offset of the purged topic. */
