@@ -12,6 +12,7 @@ import io.waystation.management.Endpoint;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Resource;
 import io.waystation.management.core.connect.Cluster;
+import io.waystation.management.core.connect.TopologyGroups;
 import io.waystation.management.messaging.FoundMessage;
 import io.waystation.management.messaging.MessageDraft;
 import io.waystation.management.messaging.Messages;
@@ -34,6 +35,7 @@ import java.util.function.Predicate;
 public final class BulkResend {
     private final ActionContext context;
     private final Cluster cluster;
+    private final TopologyGroups topology;
 
     /** The dead letters of a consumer group, and how many of them are not processed yet. */
     public record DeadLetterCount(long total, long pending) {}
@@ -53,9 +55,10 @@ public final class BulkResend {
         boolean update(long scanned, long resent);
     }
 
-    public BulkResend(ActionContext context, Cluster cluster) {
+    public BulkResend(ActionContext context, Cluster cluster, TopologyGroups topology) {
         this.context = context;
         this.cluster = cluster;
+        this.topology = topology;
     }
 
     @Endpoint(
@@ -85,7 +88,7 @@ public final class BulkResend {
 
     /**
      * Resends the dead letters that are currently pending. Messages that are dead-lettered again
-     * are left for the next run.
+     * are left for the next run. Fails before it sends anything if a broker group has no master.
      */
     public ResendResult resendDeadLetters(String group, Progress progress) {
         DeadLetterMarks marks = new DeadLetterMarks(cluster, group);
@@ -93,7 +96,12 @@ public final class BulkResend {
                 .apply(
                         Messages.RESEND_MESSAGE,
                         new Change(Names.dlqTopic(group), "", "all pending dead letters"),
-                        () -> resend(marks.pending(), message -> true, marks::markOnce, progress));
+                        () ->
+                                resend(
+                                        DeadLetterSelection.ALL.resolve(marks, topology),
+                                        message -> true,
+                                        marks::markOnce,
+                                        progress));
     }
 
     /**

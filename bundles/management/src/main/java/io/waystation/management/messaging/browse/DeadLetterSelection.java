@@ -5,6 +5,7 @@ import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.core.connect.Cluster;
 import io.waystation.management.core.connect.Requests;
+import io.waystation.management.core.connect.TopologyGroups;
 import io.waystation.wire.body.MessageQueue;
 
 import java.util.ArrayList;
@@ -50,8 +51,11 @@ public record DeadLetterSelection(
         return new DeadLetterSelection(all, ids, positions, includesProcessed);
     }
 
-    /** Returns the selected offset ranges, in the order of each queue. Blocks. */
-    List<QueueRange> resolve(DeadLetterMarks marks) {
+    /**
+     * Returns the selected offset ranges, in the order of each queue. Blocks. Fails if a broker
+     * group without a master may hold a selected dead letter that was not found.
+     */
+    List<QueueRange> resolve(DeadLetterMarks marks, TopologyGroups topology) {
         int selected = ids.size() + positions.size();
         if (all == (selected > 0)) {
             throw Reason.INVALID.because(
@@ -70,17 +74,21 @@ public record DeadLetterSelection(
                     "Select processed dead letters by id or position to redeliver them again");
         }
         if (all) {
+            topology.requireMasters();
             return marks.pending();
         }
         List<MessageQueue> queues = marks.queues();
         List<QueueRange> letters =
-                new ArrayList<>(Requests.map(positions, each -> at(marks, queues, each)));
-        letters.addAll(Requests.map(ids, id -> newest(marks.cluster(), queues, id)));
+                new ArrayList<>(Requests.map(positions, each -> at(marks, queues, topology, each)));
+        letters.addAll(Requests.map(ids, id -> newest(marks.cluster(), queues, topology, id)));
         return merge(letters);
     }
 
     private static QueueRange at(
-            DeadLetterMarks marks, List<MessageQueue> queues, String position) {
+            DeadLetterMarks marks,
+            List<MessageQueue> queues,
+            TopologyGroups topology,
+            String position) {
         Matcher parts = POSITION.matcher(position);
         if (!parts.matches()) {
             throw Reason.INVALID.because(
@@ -94,10 +102,15 @@ public record DeadLetterSelection(
                 .map(queue -> new QueueRange(queue, offset, offset + 1))
                 .filter(letter -> marks.count(List.of(letter)) == 1)
                 .findFirst()
-                .orElseThrow(() -> missing(position));
+                .orElseThrow(
+                        () -> {
+                            topology.requireMaster(parts.group(1));
+                            return missing(position);
+                        });
     }
 
-    private static QueueRange newest(Cluster cluster, List<MessageQueue> queues, String id) {
+    private static QueueRange newest(
+            Cluster cluster, List<MessageQueue> queues, TopologyGroups topology, String id) {
         return queues.stream()
                 .limit(1)
                 .flatMap(any -> cluster.admin().messagesById(any.topic(), id).stream())
@@ -105,7 +118,11 @@ public record DeadLetterSelection(
                         Comparator.comparingLong(ReceivedMessage::storedAtMs)
                                 .thenComparingLong(ReceivedMessage::offset))
                 .map(letter -> new QueueRange(letter.queue(), letter.offset(), letter.offset() + 1))
-                .orElseThrow(() -> missing(id));
+                .orElseThrow(
+                        () -> {
+                            topology.requireMasters();
+                            return missing(id);
+                        });
     }
 
     private static ManagementException missing(String letter) {

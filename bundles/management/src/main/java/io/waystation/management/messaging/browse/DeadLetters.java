@@ -16,9 +16,7 @@ import io.waystation.management.messaging.ConsumerGroups;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 /**
  * Counts and discards dead letters, and redelivers them to the consumer group that failed them, on
@@ -62,7 +60,7 @@ public final class DeadLetters {
                 count -> Resource.group(count.group()),
                 () -> {
                     Map<String, GroupCount> counts = new TreeMap<>();
-                    for (Map<String, String> table : Requests.map(brokerGroups(), this::count)) {
+                    for (Map<String, String> table : Requests.map(topology.all(), this::count)) {
                         table.forEach(
                                 (group, text) ->
                                         counts.merge(group, parse(group, text), DeadLetters::sum));
@@ -71,28 +69,18 @@ public final class DeadLetters {
                 });
     }
 
-    private Set<String> brokerGroups() {
-        Set<String> names = new TreeSet<>(cluster.admin().cluster().brokers().keySet());
-        names.addAll(topology.names());
-        return names;
-    }
-
     private Map<String, String> count(String brokerGroup) {
         return cluster.request(
                 brokerGroup, master -> master.countDeadLetters(Cluster.CONSOLE_GROUP));
     }
 
     private RedeliveryRun prepare(String group, DeadLetterSelection selection) {
-        return new RedeliveryRun(marks(group, selection), selection);
+        return new RedeliveryRun(marks(group), selection, topology);
     }
 
-    private DeadLetterMarks marks(String group, DeadLetterSelection selection) {
+    private DeadLetterMarks marks(String group) {
         if (cluster.groups().stream().noneMatch(each -> each.name().equals(group))) {
             throw ManagementException.notFound("group", group);
-        }
-        if (selection.all()) {
-            // Fail for a broker group without a master, whose dead letters would be left out.
-            brokerGroups().forEach(cluster.admin()::topicsOf);
         }
         return new DeadLetterMarks(cluster, group);
     }
@@ -160,8 +148,8 @@ public final class DeadLetters {
     }
 
     private Discard discard(String group, DeadLetterSelection selection, boolean isPreview) {
-        DeadLetterMarks marks = marks(group, selection);
-        List<QueueRange> pending = marks.pendingIn(selection.resolve(marks));
+        DeadLetterMarks marks = marks(group);
+        List<QueueRange> pending = marks.pendingIn(selection.resolve(marks, topology));
         Discard result = new Discard(marks.count(pending));
         if (!isPreview && !pending.stream().allMatch(marks::mark)) {
             throw Reason.CONFLICT.because(

@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -40,8 +39,7 @@ record BrokerDeletions(Cluster cluster, TopologyGroups topology) implements Dele
 
     @Override
     public List<DeletedObject> list() {
-        Set<String> groups = new TreeSet<>(cluster.admin().cluster().brokers().keySet());
-        groups.addAll(topology.names());
+        Set<String> groups = topology.all();
         Comparator<DeletedObject> byTime = Comparator.comparingLong(DeletedObject::deletedAtMs);
         Map<String, List<DeletedObject>> byName = new TreeMap<>();
         Requests.map(groups, this::parts).stream()
