@@ -13,6 +13,7 @@ import io.waystation.management.core.connect.Cluster;
 import io.waystation.management.core.connect.ConsumerGroup;
 import io.waystation.management.core.connect.Load;
 import io.waystation.management.core.connect.Requests;
+import io.waystation.management.core.connect.TopologyGroups;
 import io.waystation.wire.Language;
 import io.waystation.wire.body.ClientConnection;
 import io.waystation.wire.body.MessageQueue;
@@ -37,10 +38,12 @@ public final class ConsumerGroups {
 
     private final ActionContext context;
     private final Cluster cluster;
+    private final TopologyGroups topology;
 
-    public ConsumerGroups(ActionContext context, Cluster cluster) {
+    public ConsumerGroups(ActionContext context, Cluster cluster, TopologyGroups topology) {
         this.context = context;
         this.cluster = cluster;
+        this.topology = topology;
     }
 
     /** Returns all consumer groups, sorted by name. */
@@ -95,6 +98,15 @@ public final class ConsumerGroups {
 
     /** A group that consumes a topic, with its lag in that topic; -1 if it is unknown. */
     public record Subscriber(String group, long lag) {}
+
+    /** Returns a consumer group; fails if it does not exist, or if that is unknown. */
+    public ConsumerGroup get(String name) {
+        return context.on(Resource.group(name)).read(SEE_GROUPS, () -> existing(name));
+    }
+
+    private ConsumerGroup existing(String name) {
+        return find(name).orElseThrow(() -> topology.absent(Rejection.NO_GROUP, name));
+    }
 
     public Optional<ConsumerGroup> find(String name) {
         context.on(Resource.group(name)).require(SEE_GROUPS);
@@ -206,7 +218,7 @@ public final class ConsumerGroups {
                             SubscriptionGroupConfig config =
                                     cluster.admin().groups().get(seen.name());
                             if (config == null) {
-                                throw Rejection.NO_GROUP.exception(seen.name());
+                                throw topology.absent(Rejection.NO_GROUP, seen.name());
                             }
                             cluster.admin().putGroup(desired.applyTo(config));
                         });
@@ -224,7 +236,7 @@ public final class ConsumerGroups {
                         new Change(group, "", ""),
                         () -> {
                             if (!exists(group)) {
-                                throw Rejection.NO_GROUP.exception(group);
+                                throw topology.absent(Rejection.NO_GROUP, group);
                             }
                             cluster.admin().deleteGroup(group);
                         });

@@ -3,7 +3,6 @@ package io.waystation.management.messaging;
 import io.waystation.management.Default;
 import io.waystation.management.Endpoint;
 import io.waystation.management.ManagementException.Reason;
-import io.waystation.management.Rejection;
 import io.waystation.management.core.connect.ConsumerGroup;
 
 import org.jspecify.annotations.Nullable;
@@ -32,8 +31,7 @@ public record ConsumerGroupsApi(ConsumerGroups groups) {
             @Nullable Integer retriesMax,
             @Nullable Boolean ordered,
             @Nullable String retryDelays) {
-        ConsumerGroup seen =
-                groups.find(name).orElseThrow(() -> Rejection.NO_GROUP.exception(name));
+        ConsumerGroup seen = groups.get(name);
         groups.change(
                 seen,
                 new DeliverySettings(

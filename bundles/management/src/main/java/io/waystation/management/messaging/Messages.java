@@ -10,6 +10,7 @@ import io.waystation.management.Endpoint;
 import io.waystation.management.Resource;
 import io.waystation.management.Role;
 import io.waystation.management.core.connect.Cluster;
+import io.waystation.management.core.connect.TopologyGroups;
 
 import java.util.Collection;
 import java.util.List;
@@ -28,10 +29,12 @@ public final class Messages {
 
     private final ActionContext context;
     private final Cluster cluster;
+    private final TopologyGroups topology;
 
-    public Messages(ActionContext context, Cluster cluster) {
+    public Messages(ActionContext context, Cluster cluster, TopologyGroups topology) {
         this.context = context;
         this.cluster = cluster;
+        this.topology = topology;
     }
 
     /**
@@ -63,9 +66,17 @@ public final class Messages {
     private List<FoundMessage> found(String topic, String selection, Search search) {
         Resource source = Resource.topic(topic);
         Predicate<Resource> bodies = context.bodies(source, new Change(topic, "", selection));
-        return context.on(source).read(SEE_MESSAGES, search::run).stream()
+        return context.on(source).read(SEE_MESSAGES, () -> run(search, selection)).stream()
                 .map(message -> FoundMessage.of(message).restrictedTo(bodies))
                 .toList();
+    }
+
+    private Collection<ReceivedMessage> run(Search search, String selection) {
+        Collection<ReceivedMessage> found = search.run();
+        if (found.isEmpty()) {
+            topology.confirmAbsent(selection);
+        }
+        return found;
     }
 
     /**

@@ -17,6 +17,7 @@ import io.waystation.management.core.connect.Cluster;
 import io.waystation.management.core.connect.GroupReader;
 import io.waystation.management.core.connect.Load;
 import io.waystation.management.core.connect.Topic;
+import io.waystation.management.core.connect.TopologyGroups;
 import io.waystation.wire.body.QueueData;
 import io.waystation.wire.body.TopicConfig;
 import io.waystation.wire.message.Deduplication;
@@ -43,12 +44,19 @@ public final class Topics {
 
     private final ActionContext context;
     private final Cluster cluster;
+    private final TopologyGroups topology;
     private final GroupReader reader;
     private final Zones zones;
 
-    public Topics(ActionContext context, Cluster cluster, GroupReader reader, Zones zones) {
+    public Topics(
+            ActionContext context,
+            Cluster cluster,
+            TopologyGroups topology,
+            GroupReader reader,
+            Zones zones) {
         this.context = context;
         this.cluster = cluster;
+        this.topology = topology;
         this.reader = reader;
         this.zones = zones;
     }
@@ -70,6 +78,12 @@ public final class Topics {
                         cluster.topics().stream()
                                 .filter(topic -> system || Topic.isUserTopic(topic.name()))
                                 .toList());
+    }
+
+    /** Returns a topic; fails if it does not exist, or if that is unknown. */
+    public Topic get(String name) {
+        return context.on(Resource.topic(name))
+                .read(SEE_TOPICS, () -> existing(name, Rejection.UNKNOWN_TOPIC));
     }
 
     public Optional<Topic> find(String name) {
@@ -97,6 +111,10 @@ public final class Topics {
                                 reader.queryReplicas(Admin::zoneTraffic).values().stream()
                                         .flatMap(List::stream)
                                         .toList()));
+    }
+
+    private Topic existing(String name, Rejection notFound) {
+        return current(name).orElseThrow(() -> topology.absent(notFound, name));
     }
 
     private Optional<Topic> current(String name) {
@@ -171,9 +189,7 @@ public final class Topics {
                         CHANGE_TOPIC,
                         new Change(name, "", "readQueues=writeQueues"),
                         () -> {
-                            Topic now =
-                                    current(name)
-                                            .orElseThrow(() -> Rejection.NO_TOPIC.exception(name));
+                            Topic now = existing(name, Rejection.NO_TOPIC);
                             if (!now.hasDrainingQueues()) {
                                 throw Reason.INVALID.because(
                                         "NO_DRAINING_QUEUES",

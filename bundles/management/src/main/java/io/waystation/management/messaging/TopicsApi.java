@@ -2,7 +2,6 @@ package io.waystation.management.messaging;
 
 import io.waystation.management.Default;
 import io.waystation.management.Endpoint;
-import io.waystation.management.Rejection;
 import io.waystation.management.core.connect.Load;
 import io.waystation.management.core.connect.Topic;
 
@@ -18,7 +17,7 @@ public record TopicsApi(Topics topics) {
 
     @Endpoint(route = "GET /topics/{name}", action = "SEE_TOPICS", summary = "Returns a topic")
     Topic get(String name) {
-        return topics.find(name).orElseThrow(() -> Rejection.UNKNOWN_TOPIC.exception(name));
+        return topics.get(name);
     }
 
     @Endpoint(

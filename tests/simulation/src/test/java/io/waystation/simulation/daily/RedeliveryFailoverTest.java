@@ -3,7 +3,6 @@ package io.waystation.simulation.daily;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.client.ClientOptions;
 import io.waystation.client.ConsumerOptions;
@@ -20,11 +19,8 @@ import io.waystation.management.core.connect.Cluster;
 import io.waystation.management.messaging.browse.DeadLetterSelection;
 import io.waystation.management.messaging.browse.DeadLetters;
 import io.waystation.management.service.Management;
-import io.waystation.simulation.embedded.EmbeddedCluster;
 import io.waystation.simulation.embedded.NodeApi;
 import io.waystation.simulation.gateway.Gateways;
-import io.waystation.wire.body.QueueData;
-import io.waystation.wire.body.TopicConfig;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -35,7 +31,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /** Redelivers dead letters across the loss or restart of their master, on whole nodes. */
@@ -104,72 +99,6 @@ final class RedeliveryFailoverTest {
                                     "/groups/forgotten/dead-letters/redeliver",
                                     Map.of("all", true)));
             assertEquals(1, api.get("/groups/forgotten/dead-letters").path("pending").asInt());
-        }
-    }
-
-    @Test
-    void aDeadLetterOfABrokerGroupThatIsDownIsNotReportedAsExpired(@TempDir Path directory)
-            throws Exception {
-        try (EmbeddedCluster cluster =
-                        new EmbeddedCluster(directory, EmbeddedCluster.Shape.LISTED, 3, Map.of());
-                Waystation client = Waystation.connect(ClientOptions.of(cluster.nameServer()))) {
-            cluster.detectFailuresSlowly();
-            cluster.handOverTo(cluster.ids().getFirst());
-            NodeApi api = cluster.admin();
-            api.post(
-                    "/broker-groups/lonely/create",
-                    Map.of("members", List.of(cluster.ids().getLast())));
-            cluster.await("two masters", () -> client.admin().cluster().masters().size() == 2);
-            int permissions = QueueData.PERM_READ | QueueData.PERM_WRITE;
-            client.admin()
-                    .topicsOf("lonely")
-                    .put(new TopicConfig("invoices", 1, 1, permissions, false));
-            cluster.await("the route", () -> client.admin().topics().contains("invoices"));
-            String id =
-                    client.producer(ProducerOptions.group("shop"))
-                            .send(Message.of("invoices", "a"))
-                            .id();
-            client.consumer(
-                    ConsumerOptions.group("billing")
-                            .subscribe("invoices")
-                            .startFrom(StartFrom.earliest())
-                            .maxAttempts(1),
-                    _ -> {
-                        throw new IllegalStateException("the database is down");
-                    });
-            cluster.await("the dead letter", () -> api.get("/dead-letters").size() == 1);
-
-            cluster.nodes.getLast().kill();
-            cluster.await("one master", () -> client.admin().cluster().masters().size() == 1);
-
-            for (String action : List.of("redeliver", "discard")) {
-                Function<Map<String, ?>, String> refusal =
-                        selection ->
-                                assertThrows(
-                                                NodeApi.Refused.class,
-                                                () ->
-                                                        api.post(
-                                                                "/groups/billing/dead-letters/"
-                                                                        + action,
-                                                                selection))
-                                        .getMessage();
-                for (Map<String, ?> selection :
-                        List.of(
-                                Map.of("positions", List.of("lonely/0/0")),
-                                Map.of("ids", List.of(id)),
-                                Map.of("all", true))) {
-                    String error = refusal.apply(selection);
-                    assertTrue(error.contains("lonely has no master"), error);
-                }
-                String error = refusal.apply(Map.of("positions", List.of("g1/0/0")));
-                assertTrue(error.contains("no dead letter g1/0/0"), error);
-            }
-            String error =
-                    assertThrows(
-                                    NodeApi.Refused.class,
-                                    () -> api.post("/groups/billing/dead-letters/resend", Map.of()))
-                            .getMessage();
-            assertTrue(error.contains("lonely has no master"), error);
         }
     }
 

@@ -149,7 +149,7 @@ public final class GroupView extends DetailView<GroupView.Data> {
     }
 
     private ConsumerGroup find(Operator operator) {
-        return operator.feature(ConsumerGroups.class).find(name()).orElseThrow(this::notFound);
+        return operator.feature(ConsumerGroups.class).get(name());
     }
 
     @Override

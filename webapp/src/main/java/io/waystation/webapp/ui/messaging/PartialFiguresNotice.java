@@ -9,7 +9,9 @@ import io.waystation.webapp.ui.Ticker;
 import java.util.List;
 import java.util.concurrent.Future;
 
-/** Warns that the counts of topics and consumer groups omit the broker groups without a master. */
+/**
+ * Warns that a page of topics, consumer groups or messages omits broker groups without a master.
+ */
 final class PartialFiguresNotice extends Paragraph {
 
     private static final long serialVersionUID = 1;

@@ -160,7 +160,7 @@ public final class TopicView extends DetailView<TopicView.Data> {
     }
 
     private Topic current() {
-        return operator().feature(Topics.class).find(name()).orElseThrow(this::notFound);
+        return operator().feature(Topics.class).get(name());
     }
 
     private Component queueGrid() {
@@ -217,7 +217,7 @@ public final class TopicView extends DetailView<TopicView.Data> {
     @Override
     public Data fetch(Operator operator) {
         Topics topics = operator.feature(Topics.class);
-        Topic settings = topics.find(name()).orElseThrow(this::notFound);
+        Topic settings = topics.get(name());
         String topic = settings.name();
         return new Data(
                 settings,

@@ -1,7 +1,11 @@
 package io.waystation.management.core.connect;
 
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.Rejection;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.topology.ClusterTopology;
+import io.waystation.wire.body.BrokerData;
 
 import java.util.List;
 import java.util.Set;
@@ -23,6 +27,41 @@ public record TopologyGroups(ClusterTopology topology, Cluster cluster) {
         Set<String> all = new TreeSet<>(cluster.admin().cluster().brokers().keySet());
         all.addAll(names());
         return all;
+    }
+
+    /** Returns the groups for which the name servers list no master, sorted. */
+    public List<String> withoutMaster() {
+        Set<String> groups = new TreeSet<>(names());
+        for (BrokerData listed : cluster.admin().cluster().brokers().values()) {
+            if (cluster.admin().messagesOf(listed).isPresent()) {
+                groups.remove(listed.brokerName());
+            } else {
+                groups.add(listed.brokerName());
+            }
+        }
+        return List.copyOf(groups);
+    }
+
+    /**
+     * Checks that a topic, consumer group or message that no master has reported does not exist.
+     *
+     * @throws ManagementException FAILED if a broker group has no master
+     */
+    public void confirmAbsent(String name) {
+        List<String> groups = withoutMaster();
+        if (!groups.isEmpty()) {
+            throw Reason.FAILED.because(
+                    "EXISTENCE_UNKNOWN",
+                    "{0} was not found, but it may be in a broker group that has no master: {1}",
+                    name,
+                    String.join(", ", groups));
+        }
+    }
+
+    /** Returns the error for a name that was not found, unless {@link #confirmAbsent} throws. */
+    public ManagementException absent(Rejection notFound, String name) {
+        confirmAbsent(name);
+        return notFound.exception(name);
     }
 
     /**

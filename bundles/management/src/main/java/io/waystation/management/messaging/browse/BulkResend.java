@@ -37,8 +37,12 @@ public final class BulkResend {
     private final Cluster cluster;
     private final TopologyGroups topology;
 
-    /** The dead letters of a consumer group, and how many of them are not processed yet. */
-    public record DeadLetterCount(long total, long pending) {}
+    /**
+     * The dead letters of a consumer group, and how many of them are not processed yet.
+     *
+     * @param isComplete false if a broker group has no master, so that both are lower bounds
+     */
+    public record DeadLetterCount(long total, long pending, boolean isComplete) {}
 
     /** The result of a bulk resend: the number of resent messages that brokers acknowledged. */
     public record ResendResult(long resent) {}
@@ -72,7 +76,8 @@ public final class BulkResend {
                         () -> {
                             DeadLetterMarks marks = new DeadLetterMarks(cluster, group);
                             long pending = marks.count(marks.pending());
-                            return new DeadLetterCount(marks.total(), pending);
+                            return new DeadLetterCount(
+                                    marks.total(), pending, topology.withoutMaster().isEmpty());
                         });
     }
 

@@ -80,6 +80,7 @@ public final class DeadLetters {
 
     private DeadLetterMarks marks(String group) {
         if (cluster.groups().stream().noneMatch(each -> each.name().equals(group))) {
+            topology.confirmAbsent(group);
             throw ManagementException.notFound("group", group);
         }
         return new DeadLetterMarks(cluster, group);

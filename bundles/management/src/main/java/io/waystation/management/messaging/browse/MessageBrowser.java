@@ -13,6 +13,7 @@ import io.waystation.management.Resource;
 import io.waystation.management.core.connect.Cluster;
 import io.waystation.management.core.connect.ConsumerGroup;
 import io.waystation.management.core.connect.Requests;
+import io.waystation.management.core.connect.TopologyGroups;
 import io.waystation.management.messaging.FoundMessage;
 import io.waystation.management.messaging.Messages;
 import io.waystation.management.messaging.Topics;
@@ -40,6 +41,7 @@ public final class MessageBrowser {
 
     private final ActionContext context;
     private final Cluster cluster;
+    private final TopologyGroups topology;
 
     /**
      * A query resolved to fixed offsets, so that new messages do not shift its pages.
@@ -73,9 +75,10 @@ public final class MessageBrowser {
         }
     }
 
-    public MessageBrowser(ActionContext context, Cluster cluster) {
+    public MessageBrowser(ActionContext context, Cluster cluster, TopologyGroups topology) {
         this.context = context;
         this.cluster = cluster;
+        this.topology = topology;
     }
 
     @Endpoint(
@@ -120,7 +123,7 @@ public final class MessageBrowser {
     private boolean exists(String topic) {
         boolean exists = cluster.hasTopic(topic);
         if (!exists && !Names.isDlqTopic(topic)) {
-            throw Rejection.NO_TOPIC.exception(topic);
+            throw topology.absent(Rejection.NO_TOPIC, topic);
         }
         return exists;
     }
@@ -210,7 +213,8 @@ public final class MessageBrowser {
                                     reader(query.topic(), query.toString()),
                                     query,
                                     resendMarks(query.topic()))
-                            .page(QueueRange.decode(query.topic(), cursor), limit);
+                            .page(QueueRange.decode(query.topic(), cursor), limit)
+                            .omitting(topology.withoutMaster());
                 });
     }
 

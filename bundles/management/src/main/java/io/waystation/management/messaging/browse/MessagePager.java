@@ -87,7 +87,8 @@ final class MessagePager {
                 found,
                 scanned,
                 QueueRange.encode(heads.stream().map(source -> source.remaining).toList()),
-                unreadable);
+                unreadable,
+                List.of());
     }
 
     private Entry entry(FoundMessage message) {

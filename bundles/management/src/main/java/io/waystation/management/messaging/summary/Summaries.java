@@ -11,6 +11,7 @@ import io.waystation.management.core.connect.BrokerGroup;
 import io.waystation.management.core.connect.Cluster;
 import io.waystation.management.core.connect.GroupReader;
 import io.waystation.management.core.connect.Requests;
+import io.waystation.management.core.connect.TopologyGroups;
 import io.waystation.management.messaging.ConsumerGroups;
 import io.waystation.management.messaging.Topics;
 import io.waystation.management.messaging.browse.BulkResend;
@@ -29,6 +30,7 @@ import java.util.TreeMap;
 public final class Summaries {
     private final ActionContext context;
     private final Cluster cluster;
+    private final TopologyGroups topology;
     private final GroupRequests requests;
     private final ConsumerGroups groups;
     private final BulkResend resends;
@@ -53,11 +55,13 @@ public final class Summaries {
     public Summaries(
             ActionContext context,
             Cluster cluster,
+            TopologyGroups topology,
             GroupReader reader,
             ConsumerGroups groups,
             BulkResend resends) {
         this.context = context;
         this.cluster = cluster;
+        this.topology = topology;
         this.groups = groups;
         this.resends = resends;
         requests = new GroupRequests(cluster, reader);
@@ -73,7 +77,7 @@ public final class Summaries {
                         Topics.SEE_TOPICS,
                         () -> {
                             if (!cluster.hasTopic(topic)) {
-                                throw Rejection.NO_TOPIC.exception(topic);
+                                throw topology.absent(Rejection.NO_TOPIC, topic);
                             }
                             return read(topic);
                         });
@@ -112,7 +116,12 @@ public final class Summaries {
                                         group,
                                         groups.members(group).size(),
                                         retrying(group),
-                                        resends.countDeadLetters(group).pending()));
+                                        deadLetters(group)));
+    }
+
+    private long deadLetters(String group) {
+        BulkResend.DeadLetterCount count = resends.countDeadLetters(group);
+        return count.isComplete() ? count.pending() : -1;
     }
 
     /** A retry is a scheduled message until it is due, and then lag in a retry topic. */
