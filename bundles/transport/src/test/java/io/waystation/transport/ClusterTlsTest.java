@@ -139,6 +139,8 @@ class ClusterTlsTest {
         X509Certificate first = n3.authority();
         await("n2 enrolls", () -> first.equals(n2.authority()));
         assertEquals("permissive", n2.status().mode());
+        // n2 has no majority while it reconnects to present its new certificate.
+        n2.links().await("+n3", "-n3", "+n3");
         Node n1 = nodes.start("n1", ENFORCING);
         await("n1 gives up its own CA", () -> first.equals(n1.authority()));
         nodes.stop("n1");

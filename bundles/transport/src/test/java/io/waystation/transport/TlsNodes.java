@@ -32,7 +32,7 @@ import java.util.function.BooleanSupplier;
  * accept the connections.
  */
 final class TlsNodes implements AutoCloseable {
-    record Node(TlsService tls, TcpTransport transport) {
+    record Node(TlsService tls, TcpTransport transport, RecordingListener links) {
         TlsStatus status() {
             return tls.admin().status();
         }
@@ -93,8 +93,10 @@ final class TlsNodes implements AutoCloseable {
                         180_000,
                         new PeerLevels(() -> FeatureLevel.V1),
                         tls.peers());
+        RecordingListener links = new RecordingListener();
+        transport.open("links", links);
         tls.start(transport, features);
-        running.put(name, new Node(tls, transport));
+        running.put(name, new Node(tls, transport, links));
         return running.get(name);
     }
 
