@@ -21,7 +21,10 @@ import java.util.stream.Stream;
 /** Checks the versions in the file names, images and dependencies that readers copy. */
 final class DocumentedVersionTest {
     private static final String VERSION = "(\\d+\\.\\d+\\.\\d+)";
-    private static final Pattern RELEASE = Pattern.compile("(?m)^## " + VERSION);
+
+    /** Does not match a heading that ends in "(unreleased)", whose artifacts do not exist yet. */
+    private static final Pattern RELEASE = Pattern.compile("(?m)^## " + VERSION + "$");
+
     private static final Pattern ARTIFACT =
             Pattern.compile("waystation[a-z-]*(?:[-_:]|</artifactId>\\s*<version>)" + VERSION);
 
