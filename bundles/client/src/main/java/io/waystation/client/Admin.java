@@ -32,6 +32,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * Administers topics, consumer groups and messages. Each method blocks until all of its requests
@@ -275,6 +276,30 @@ public final class Admin {
         putTopicAt(topic, await(core.routes().refresh(topic.topicName())).masters().values());
     }
 
+    /**
+     * Changes a topic on the broker groups that have it. Each keeps the settings that the change
+     * leaves alone, even where the groups differ.
+     *
+     * @param change returns a broker group's new settings for its current ones
+     * @return the new settings of each of those groups; empty if none has the topic
+     */
+    public List<TopicConfig> changeTopic(String topic, UnaryOperator<TopicConfig> change) {
+        return topics.change(topic, change);
+    }
+
+    /**
+     * Changes a topic like {@link #changeTopic(String, UnaryOperator)}, and also creates it where
+     * {@link #putTopic(TopicConfig, Set)} would. A broker group that lacks the topic starts with
+     * the settings of one that has it.
+     *
+     * @param initial the settings to start with if no broker group has the topic
+     * @param brokerGroups the only groups to change; empty for all except weaker ones that lack it
+     */
+    public List<TopicConfig> createOrChangeTopic(
+            TopicConfig initial, Set<String> brokerGroups, UnaryOperator<TopicConfig> change) {
+        return topics.createOrChange(initial, brokerGroups, change);
+    }
+
     void putTopicAt(TopicConfig topic, Collection<String> addresses) {
         topics.putAt(topic, addresses);
     }
@@ -347,6 +372,19 @@ public final class Admin {
     /** Creates or updates a consumer group on every broker group. */
     public void putGroup(SubscriptionGroupConfig group) {
         consumerGroups.put(group);
+    }
+
+    /**
+     * Changes a consumer group on every broker group. Each keeps the settings that the change
+     * leaves alone. One that lacks the consumer group starts with the settings of one that has it.
+     *
+     * @param initial the settings to start with if no broker group has the consumer group
+     * @param change returns a broker group's new settings for its current ones
+     * @return the new settings of each broker group
+     */
+    public List<SubscriptionGroupConfig> createOrChangeGroup(
+            SubscriptionGroupConfig initial, UnaryOperator<SubscriptionGroupConfig> change) {
+        return consumerGroups.createOrChange(initial, change);
     }
 
     /** Deletes a consumer group with its offsets, on every broker group. */

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 
 /** Changes and inspects consumer groups for {@link Admin}. Thread-safe. */
 final class ConsumerGroupAdmin {
@@ -32,12 +33,23 @@ final class ConsumerGroupAdmin {
 
     void put(SubscriptionGroupConfig group) {
         ProducerOptions.checkedGroup(group.groupName());
-        for (String address : admin.masters()) {
-            admin.update(
-                    address,
-                    request(RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP)
-                            .withBody(group.encode()));
+        admin.masters().forEach(address -> new GroupTopics(admin, address).put(group));
+    }
+
+    List<SubscriptionGroupConfig> createOrChange(
+            SubscriptionGroupConfig initial, UnaryOperator<SubscriptionGroupConfig> change) {
+        String name = ProducerOptions.checkedGroup(initial.groupName());
+        // A request for one consumer group would create it, with the defaults.
+        Settings<SubscriptionGroupConfig> current = admin.groups(Settings.unknown());
+        SubscriptionGroupConfig model = current.all().getOrDefault(name, initial);
+        List<SubscriptionGroupConfig> stored = new ArrayList<>();
+        for (String address : current.masters()) {
+            SubscriptionGroupConfig desired =
+                    change.apply(current.at(address).getOrDefault(name, model));
+            new GroupTopics(admin, address).put(desired);
+            stored.add(desired);
         }
+        return stored;
     }
 
     void delete(String group) {

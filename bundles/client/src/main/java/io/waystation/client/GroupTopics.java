@@ -33,6 +33,10 @@ public final class GroupTopics {
         this.master = master;
     }
 
+    String master() {
+        return master;
+    }
+
     /** Returns the settings of all topics on this broker group, by name. */
     public Map<String, TopicConfig> all() {
         return admin.invoke(

@@ -7,6 +7,7 @@ import io.waystation.wire.RequestCode;
 import io.waystation.wire.ResponseCode;
 import io.waystation.wire.WaystationRequestCode;
 import io.waystation.wire.body.MessageQueue;
+import io.waystation.wire.body.QueueData;
 import io.waystation.wire.body.TopicConfig;
 import io.waystation.wire.body.TopicOffset;
 import io.waystation.wire.body.TopicStatsTable;
@@ -14,10 +15,16 @@ import io.waystation.wire.message.Names;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.StringJoiner;
+import java.util.function.UnaryOperator;
 
 /** Changes and measures topics for {@link Admin}. Thread-safe. */
 final class TopicAdmin {
@@ -33,18 +40,85 @@ final class TopicAdmin {
         checkName(topic);
         boolean isStored = false;
         for (String address : admin.masters()) {
-            RemotingCommand request =
-                    putRequest(topic).add(WaystationRequestCode.UNLESS_WEAKER_FIELD, true);
-            isStored |=
-                    admin.invoke(
-                            address,
-                            request,
-                            response -> !response.has(WaystationRequestCode.SKIPPED_FIELD));
+            isStored |= putUnlessWeaker(address, putRequest(topic));
         }
         if (!isStored) {
-            throw new WaystationException(
-                    Failure.UNAVAILABLE,
-                    "only weaker broker groups have a master now; try again, or name the groups");
+            throw onlyWeakerGroups();
+        }
+    }
+
+    private boolean putUnlessWeaker(String address, RemotingCommand request) {
+        return admin.invoke(
+                address,
+                request.add(WaystationRequestCode.UNLESS_WEAKER_FIELD, true),
+                response -> !response.has(WaystationRequestCode.SKIPPED_FIELD));
+    }
+
+    private static WaystationException onlyWeakerGroups() {
+        return new WaystationException(
+                Failure.UNAVAILABLE,
+                "only weaker broker groups have a master now; try again, or name the groups");
+    }
+
+    List<TopicConfig> change(String topic, UnaryOperator<TopicConfig> change) {
+        List<TopicConfig> stored = new ArrayList<>();
+        for (Map.Entry<String, TopicConfig> host : find(topic, admin.masters()).entrySet()) {
+            TopicConfig desired = change.apply(host.getValue());
+            admin.update(host.getKey(), putRequest(desired, host.getValue().attributes()));
+            stored.add(desired);
+        }
+        return stored;
+    }
+
+    List<TopicConfig> createOrChange(
+            TopicConfig initial, Set<String> brokerGroups, UnaryOperator<TopicConfig> change) {
+        checkName(initial);
+        Set<String> masters = admin.masters();
+        List<String> targets = new ArrayList<>(brokerGroups.isEmpty() ? masters : new HashSet<>());
+        brokerGroups.forEach(group -> targets.add(admin.topicsOf(group).master()));
+        Map<String, TopicConfig> current = find(initial.topicName(), masters);
+        // A broker group that the topic is leaving has it read-only, and is no model for another.
+        TopicConfig model =
+                current.values().stream()
+                        .max(Comparator.comparing(each -> each.perm() & QueueData.PERM_WRITE))
+                        .orElse(initial);
+        List<TopicConfig> stored = new ArrayList<>();
+        for (String address : targets) {
+            TopicConfig before = current.get(address);
+            TopicConfig desired = change.apply(before == null ? model : before);
+            RemotingCommand request =
+                    before == null ? putRequest(desired) : putRequest(desired, before.attributes());
+            if (!brokerGroups.isEmpty()) {
+                admin.update(address, request);
+            } else if (!putUnlessWeaker(address, request)) {
+                continue;
+            }
+            stored.add(desired);
+        }
+        if (stored.isEmpty()) {
+            throw onlyWeakerGroups();
+        }
+        return stored;
+    }
+
+    /** Returns a topic's settings at those masters that have it, by address. */
+    private Map<String, TopicConfig> find(String topic, Collection<String> masters) {
+        Map<String, TopicConfig> found = new LinkedHashMap<>();
+        for (String address : masters) {
+            find(topic, new GroupTopics(admin, address)).ifPresent(it -> found.put(address, it));
+        }
+        return found;
+    }
+
+    private static Optional<TopicConfig> find(String topic, GroupTopics group) {
+        try {
+            return group.find(topic);
+        } catch (WaystationException e) {
+            // RocketMQ 4 can only list all topics.
+            if (e.responseCode() != ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
+                throw e;
+            }
+            return Optional.ofNullable(group.all().get(topic));
         }
     }
 
@@ -110,8 +184,17 @@ final class TopicAdmin {
     }
 
     private static RemotingCommand putRequest(TopicConfig topic) {
+        return putRequest(topic, Collections.emptyMap());
+    }
+
+    /** Omits the attributes that are already stored, because RocketMQ refuses to set some again. */
+    private static RemotingCommand putRequest(TopicConfig topic, Map<String, String> stored) {
         StringJoiner attributes = new StringJoiner(",");
-        topic.attributes().forEach((name, value) -> attributes.add("+" + name + "=" + value));
+        for (Map.Entry<String, String> attribute : topic.attributes().entrySet()) {
+            if (!attribute.getValue().equals(stored.get(attribute.getKey()))) {
+                attributes.add("+" + attribute.getKey() + "=" + attribute.getValue());
+            }
+        }
 
         RemotingCommand request =
                 request(RequestCode.UPDATE_AND_CREATE_TOPIC)
@@ -121,7 +204,7 @@ final class TopicAdmin {
                         .add("writeQueueNums", topic.writeQueueNums())
                         .add("perm", topic.perm())
                         .add("topicFilterType", "SINGLE_TAG")
-                        .add("topicSysFlag", 0)
+                        .add("topicSysFlag", topic.topicSysFlag())
                         .add("order", topic.order());
         if (attributes.length() > 0) {
             request.add("attributes", attributes.toString());

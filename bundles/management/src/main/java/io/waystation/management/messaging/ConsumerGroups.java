@@ -24,6 +24,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /** Manages the cluster's consumer groups on behalf of one operator. Thread-safe. */
@@ -207,21 +208,27 @@ public final class ConsumerGroups {
      * Changes a consumer group in every broker group, and keeps its other settings and its offsets.
      */
     public void change(ConsumerGroup seen, DeliverySettings desired) {
+        change(seen, _ -> desired);
+    }
+
+    /** Applies an edit to each broker group's own settings of a consumer group. */
+    void change(ConsumerGroup seen, UnaryOperator<DeliverySettings> edit) {
+        DeliverySettings before = DeliverySettings.of(seen);
         context.on(Resource.group(seen.name()))
                 .change(
                         CHANGE_GROUP,
-                        new Change(
-                                seen.name(),
-                                DeliverySettings.of(seen).describe(),
-                                desired.describe()),
-                        () -> {
-                            SubscriptionGroupConfig config =
-                                    cluster.admin().groups().get(seen.name());
-                            if (config == null) {
-                                throw topology.absent(Rejection.NO_GROUP, seen.name());
-                            }
-                            cluster.admin().putGroup(desired.applyTo(config));
-                        });
+                        new Change(seen.name(), before.describe(), edit.apply(before).describe()),
+                        () -> store(seen.name(), edit));
+    }
+
+    private void store(String group, UnaryOperator<DeliverySettings> edit) {
+        if (!exists(group)) {
+            throw topology.absent(Rejection.NO_GROUP, group);
+        }
+        cluster.admin()
+                .createOrChangeGroup(
+                        new SubscriptionGroupConfig(group, DeliverySettings.DEFAULT.retriesMax()),
+                        own -> edit.apply(DeliverySettings.of(ConsumerGroup.of(own))).applyTo(own));
     }
 
     /** Deletes a group with its offsets. */

@@ -3,7 +3,6 @@ package io.waystation.management.messaging;
 import io.waystation.management.Default;
 import io.waystation.management.Endpoint;
 import io.waystation.management.ManagementException.Reason;
-import io.waystation.management.core.connect.ConsumerGroup;
 
 import org.jspecify.annotations.Nullable;
 
@@ -31,13 +30,13 @@ public record ConsumerGroupsApi(ConsumerGroups groups) {
             @Nullable Integer retriesMax,
             @Nullable Boolean ordered,
             @Nullable String retryDelays) {
-        ConsumerGroup seen = groups.get(name);
         groups.change(
-                seen,
-                new DeliverySettings(
-                        Objects.requireNonNullElse(retriesMax, seen.retriesMax()),
-                        Objects.requireNonNullElse(ordered, seen.ordered()),
-                        Objects.requireNonNullElse(retryDelays, seen.retryDelays())));
+                groups.get(name),
+                own ->
+                        new DeliverySettings(
+                                Objects.requireNonNullElse(retriesMax, own.retriesMax()),
+                                Objects.requireNonNullElse(ordered, own.ordered()),
+                                Objects.requireNonNullElse(retryDelays, own.retryDelays())));
     }
 
     @Endpoint(

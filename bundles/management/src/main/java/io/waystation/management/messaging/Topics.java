@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 
 /** Manages the cluster's topics on behalf of one operator. Thread-safe. */
 public final class Topics {
@@ -207,38 +208,48 @@ public final class Topics {
                                         unread);
                             }
                             Topic desired = now.withReadQueues(now.writeQueues());
-                            cluster.admin().changeTopic(config(desired));
+                            store(name, own -> own.withChanges(now, desired));
                             return desired;
                         });
     }
 
     /**
-     * Changes a topic in the broker groups that host it.
+     * Changes a topic in the broker groups that host it. Each keeps its own value of a setting that
+     * is the same in {@code seen} and {@code desired}.
      *
      * @param seen the topic as the operator last saw it
      * @throws ManagementException CONFLICT if the topic has changed since
      */
     public void change(Topic seen, Topic desired) {
-        change(CHANGE_TOPIC, seen, desired);
+        Topic unused = change(seen, own -> own.withChanges(seen, desired));
     }
 
-    private void change(Action action, Topic seen, Topic desired) {
-        context.on(Resource.topic(desired.name()))
+    /**
+     * Applies an edit to each broker group's own settings, and returns it applied to those seen.
+     */
+    Topic change(Topic seen, UnaryOperator<Topic> edit) {
+        return change(CHANGE_TOPIC, seen, edit);
+    }
+
+    private Topic change(Action action, Topic seen, UnaryOperator<Topic> edit) {
+        String name = seen.name();
+        Topic desired = edit.apply(seen);
+        context.on(Resource.topic(name))
                 .change(
                         action,
-                        new Change(desired.name(), seen.describe(), desired.describe()),
+                        new Change(name, seen.describe(), desired.describe()),
                         () -> {
-                            Topic now =
-                                    current(desired.name())
-                                            .orElseThrow(
-                                                    () ->
-                                                            Rejection.UNKNOWN_TOPIC.exception(
-                                                                    desired.name()));
+                            Topic now = existing(name, Rejection.UNKNOWN_TOPIC);
                             if (!now.equals(seen)) {
                                 throw Rejection.MODIFIED.exception(now.describe());
                             }
-                            cluster.admin().changeTopic(config(desired));
+                            store(name, edit);
                         });
+        return desired;
+    }
+
+    private void store(String name, UnaryOperator<Topic> edit) {
+        cluster.admin().changeTopic(name, own -> config(own, edit.apply(Topic.of(own))));
     }
 
     /**
@@ -263,18 +274,7 @@ public final class Topics {
             lenient = true)
     public Topic localFirst(String name, boolean on) {
         Topic seen = find(name).orElseThrow(() -> Rejection.UNKNOWN_TOPIC.exception(name));
-        Topic desired =
-                new Topic(
-                        name,
-                        seen.readQueues(),
-                        seen.writeQueues(),
-                        seen.readable(),
-                        seen.writable(),
-                        seen.ordered(),
-                        on,
-                        seen.duplicateWindowSeconds());
-        change(CHANGE_LOCAL_FIRST, seen, desired);
-        return desired;
+        return change(CHANGE_LOCAL_FIRST, seen, own -> own.withLocalFirst(on));
     }
 
     /** Deletes a topic with its messages. */
@@ -362,6 +362,11 @@ public final class Topics {
     }
 
     private static TopicConfig config(Topic topic) {
+        return config(new TopicConfig(topic.name(), 0, 0, 0, false), topic);
+    }
+
+    /** Returns a broker's settings of a topic, with those replaced that an operator can change. */
+    private static TopicConfig config(TopicConfig stored, Topic topic) {
         checkName(topic.name());
         checkQueues(topic.readQueues());
         if (topic.writeQueues() != 0) {
@@ -377,14 +382,11 @@ public final class Topics {
                     .at("duplicateWindowSeconds");
         }
         int perm =
-                (topic.readable() ? QueueData.PERM_READ : 0)
+                (stored.perm() & ~(QueueData.PERM_READ | QueueData.PERM_WRITE))
+                        | (topic.readable() ? QueueData.PERM_READ : 0)
                         | (topic.writable() ? QueueData.PERM_WRITE : 0);
-        return new TopicConfig(
-                        topic.name(),
-                        topic.readQueues(),
-                        topic.writeQueues(),
-                        perm,
-                        topic.ordered())
+        return stored.withQueues(topic.readQueues(), topic.writeQueues())
+                .withAccess(perm, topic.ordered())
                 .with(TopicConfig.LOCAL_FIRST, Boolean.toString(topic.localFirst()))
                 .with(
                         Deduplication.WINDOW_ATTRIBUTE,

@@ -67,19 +67,18 @@ public record TopicsApi(Topics topics) {
             @Nullable Boolean writable,
             @Nullable Boolean ordered,
             @Nullable Integer duplicateWindowSeconds) {
-        Topic seen = get(name);
-        Topic wanted =
-                new Topic(
-                        name,
-                        Objects.requireNonNullElse(readQueues, seen.readQueues()),
-                        Objects.requireNonNullElse(writeQueues, seen.writeQueues()),
-                        Objects.requireNonNullElse(readable, seen.readable()),
-                        Objects.requireNonNullElse(writable, seen.writable()),
-                        Objects.requireNonNullElse(ordered, seen.ordered()),
-                        seen.localFirst(),
-                        Objects.requireNonNullElse(
-                                duplicateWindowSeconds, seen.duplicateWindowSeconds()));
-        topics.change(seen, wanted);
-        return wanted;
+        return topics.change(
+                get(name),
+                own ->
+                        new Topic(
+                                name,
+                                Objects.requireNonNullElse(readQueues, own.readQueues()),
+                                Objects.requireNonNullElse(writeQueues, own.writeQueues()),
+                                Objects.requireNonNullElse(readable, own.readable()),
+                                Objects.requireNonNullElse(writable, own.writable()),
+                                Objects.requireNonNullElse(ordered, own.ordered()),
+                                own.localFirst(),
+                                Objects.requireNonNullElse(
+                                        duplicateWindowSeconds, own.duplicateWindowSeconds())));
     }
 }

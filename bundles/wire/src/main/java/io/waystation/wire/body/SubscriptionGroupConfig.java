@@ -27,6 +27,12 @@ public final class SubscriptionGroupConfig {
     private final List<Long> retryDelaysMs;
     private final boolean notifyConsumerIdsChangedEnable;
 
+    // Waystation does not use these, but changing a group on RocketMQ must not reset them.
+    private final long brokerId;
+    private final long brokerIdWhenSlow;
+    private final int consumeTimeoutMinutes;
+    private final int systemFlag;
+
     private SubscriptionGroupConfig(JsonObject in) {
         groupName = in.requiredText("groupName");
         consumeEnable = in.bool("consumeEnable", true);
@@ -37,6 +43,10 @@ public final class SubscriptionGroupConfig {
         retryMaxTimes = in.intValue("retryMaxTimes", RETRY_MAX_TIMES);
         retryDelaysMs = RetryDelays.decode(in.object("groupRetryPolicy"));
         notifyConsumerIdsChangedEnable = in.bool("notifyConsumerIdsChangedEnable", true);
+        brokerId = in.longValue("brokerId", 0);
+        brokerIdWhenSlow = in.longValue("whichBrokerWhenConsumeSlowly", 1);
+        consumeTimeoutMinutes = in.intValue("consumeTimeoutMinute", CONSUME_TIMEOUT_MINUTES);
+        systemFlag = in.intValue("groupSysFlag", 0);
     }
 
     /** Creates the settings of an unordered group with all consumption options enabled. */
@@ -50,6 +60,10 @@ public final class SubscriptionGroupConfig {
         retryQueueNums = 1;
         retryDelaysMs = Collections.emptyList();
         notifyConsumerIdsChangedEnable = true;
+        brokerId = 0;
+        brokerIdWhenSlow = 1;
+        consumeTimeoutMinutes = CONSUME_TIMEOUT_MINUTES;
+        systemFlag = 0;
     }
 
     private SubscriptionGroupConfig(
@@ -66,6 +80,10 @@ public final class SubscriptionGroupConfig {
         this.retryMaxTimes = retryMaxTimes;
         this.retryDelaysMs = Collections.unmodifiableList(new ArrayList<>(retryDelaysMs));
         notifyConsumerIdsChangedEnable = base.notifyConsumerIdsChangedEnable;
+        brokerId = base.brokerId;
+        brokerIdWhenSlow = base.brokerIdWhenSlow;
+        consumeTimeoutMinutes = base.consumeTimeoutMinutes;
+        systemFlag = base.systemFlag;
     }
 
     /** Returns a copy that says whether gRPC consumers receive each queue in order. */
@@ -109,18 +127,18 @@ public final class SubscriptionGroupConfig {
 
     void write(JsonWriter out) {
         out.object("attributes", none -> {})
-                .field("brokerId", 0)
+                .field("brokerId", brokerId)
                 .field("consumeBroadcastEnable", consumeBroadcastEnable)
                 .field("consumeEnable", consumeEnable)
                 .field("consumeFromMinEnable", consumeFromMinEnable)
                 .field("consumeMessageOrderly", consumeMessageOrderly)
-                .field("consumeTimeoutMinute", CONSUME_TIMEOUT_MINUTES)
+                .field("consumeTimeoutMinute", consumeTimeoutMinutes)
                 .field("groupName", groupName)
-                .field("groupSysFlag", 0)
+                .field("groupSysFlag", systemFlag)
                 .field("notifyConsumerIdsChangedEnable", notifyConsumerIdsChangedEnable)
                 .field("retryMaxTimes", retryMaxTimes)
                 .field("retryQueueNums", retryQueueNums)
-                .field("whichBrokerWhenConsumeSlowly", 1);
+                .field("whichBrokerWhenConsumeSlowly", brokerIdWhenSlow);
         if (!retryDelaysMs.isEmpty()) {
             out.object("groupRetryPolicy", policy -> RetryDelays.write(retryDelaysMs, policy));
         }

@@ -42,13 +42,13 @@ public final class TopicConfig {
         attributes = Collections.emptyMap();
     }
 
-    private TopicConfig(TopicConfig other, Map<String, String> attributes) {
-        topicName = other.topicName;
-        readQueueNums = other.readQueueNums;
-        writeQueueNums = other.writeQueueNums;
-        perm = other.perm;
-        topicSysFlag = other.topicSysFlag;
-        order = other.order;
+    private TopicConfig(TopicConfig settings, int topicSysFlag, Map<String, String> attributes) {
+        topicName = settings.topicName;
+        readQueueNums = settings.readQueueNums;
+        writeQueueNums = settings.writeQueueNums;
+        perm = settings.perm;
+        order = settings.order;
+        this.topicSysFlag = topicSysFlag;
         this.attributes = Collections.unmodifiableMap(attributes);
     }
 
@@ -56,7 +56,26 @@ public final class TopicConfig {
     public TopicConfig with(String attribute, String value) {
         Map<String, String> all = new LinkedHashMap<>(attributes);
         all.put(attribute, value);
-        return new TopicConfig(this, all);
+        return new TopicConfig(this, topicSysFlag, all);
+    }
+
+    /** Returns a copy with another {@link #topicSysFlag}. */
+    public TopicConfig withSystemFlag(int flag) {
+        return new TopicConfig(this, flag, attributes);
+    }
+
+    /** Returns a copy with other numbers of queues. */
+    public TopicConfig withQueues(int read, int write) {
+        return new TopicConfig(
+                new TopicConfig(topicName, read, write, perm, order), topicSysFlag, attributes);
+    }
+
+    /** Returns a copy with other {@link #perm} bits and another {@link #order}. */
+    public TopicConfig withAccess(int newPerm, boolean isOrdered) {
+        return new TopicConfig(
+                new TopicConfig(topicName, readQueueNums, writeQueueNums, newPerm, isOrdered),
+                topicSysFlag,
+                attributes);
     }
 
     private TopicConfig(JsonObject in) {

@@ -294,7 +294,7 @@ public final class SettingsProcessor {
                         topic.writeQueues(),
                         topic.permissions() & PERMISSIONS,
                         topic.isOrdered());
-        return TopicAttributes.addTo(config, topic);
+        return TopicAttributes.addTo(config.withSystemFlag(topic.systemFlag()), topic);
     }
 
     /**

@@ -11,6 +11,8 @@ import io.waystation.launcher.text.Timestamps;
 import io.waystation.wire.body.RetryDelays;
 import io.waystation.wire.body.SubscriptionGroupConfig;
 
+import org.jspecify.annotations.Nullable;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -18,6 +20,7 @@ import picocli.CommandLine.Parameters;
 import java.time.ZoneId;
 import java.time.format.DateTimeParseException;
 import java.util.Locale;
+import java.util.Objects;
 
 /** The {@code waystation group} command and its subcommands. */
 @Command(
@@ -84,8 +87,12 @@ public final class GroupCommand extends CommandGroup {
 
     @Command(
             name = "create",
-            description = "Creates or updates a consumer group on every broker group.")
+            description = {
+                "Creates or updates a consumer group on every broker group.",
+                "An existing group keeps every setting that the command does not name."
+            })
     static final class Create extends ClusterCommand {
+        private static final int RETRIES = 16;
 
         @Parameters(paramLabel = "GROUP", description = "Name of the consumer group.")
         private String group = "";
@@ -93,34 +100,47 @@ public final class GroupCommand extends CommandGroup {
         @Option(
                 names = "--retries",
                 paramLabel = "NUMBER",
-                defaultValue = "16",
-                description = "Redeliveries before a message is a dead letter (${DEFAULT-VALUE}).")
-        private int retries;
+                description =
+                        "Redeliveries before a message is a dead letter ("
+                                + RETRIES
+                                + " for a new group).")
+        private @Nullable Integer retries;
 
         @Option(
                 names = "--ordered",
-                description = "Delivers each queue in order to gRPC consumers.")
-        private boolean isOrdered;
+                description =
+                        "Delivers each queue in order to gRPC consumers; --ordered=false ends"
+                            + " that.")
+        private @Nullable Boolean isOrdered;
 
         @Option(
                 names = "--retry-delays",
                 paramLabel = "DURATIONS",
                 description =
                         "Pauses before the retries of gRPC push consumers, such as '1s 10s 5m'; the"
-                                + " last one repeats. Default: broker.delay.levels.")
-        private String retryDelays = "";
+                            + " last one repeats. For a new group, and with '':"
+                            + " broker.delay.levels.")
+        private @Nullable String retryDelays;
 
         @Override
         public void run(Waystation client) {
-            if (retries < 0) {
+            if (retries != null && retries < 0) {
                 throw new IllegalArgumentException("--retries is negative: " + retries);
             }
-            client.admin()
-                    .putGroup(
-                            new SubscriptionGroupConfig(group, retries)
-                                    .withOrdered(isOrdered)
-                                    .withRetries(retries, RetryDelays.parse(retryDelays)));
-            print(new Table("group", "retries").row(group, retries));
+            SubscriptionGroupConfig initial = new SubscriptionGroupConfig(group, RETRIES);
+            SubscriptionGroupConfig stored =
+                    client.admin().createOrChangeGroup(initial, this::change).getFirst();
+            print(new Table("group", "retries").row(group, stored.retryMaxTimes()));
+        }
+
+        private SubscriptionGroupConfig change(SubscriptionGroupConfig now) {
+            return now.withOrdered(
+                            Objects.requireNonNullElse(isOrdered, now.consumeMessageOrderly()))
+                    .withRetries(
+                            Objects.requireNonNullElse(retries, now.retryMaxTimes()),
+                            retryDelays == null
+                                    ? now.retryDelaysMs()
+                                    : RetryDelays.parse(retryDelays));
         }
     }
 

@@ -28,6 +28,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 import java.time.Instant;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Objects;
@@ -132,7 +133,12 @@ public final class TopicCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "create", description = "Creates or updates a topic on the broker groups.")
+    @Command(
+            name = "create",
+            description = {
+                "Creates or updates a topic on the broker groups.",
+                "An existing topic keeps every setting that the command does not name."
+            })
     static final class Create extends ClusterCommand {
         private static final int QUEUES = 8;
 
@@ -142,15 +148,15 @@ public final class TopicCommand extends CommandGroup {
         @Option(
                 names = "--queues",
                 paramLabel = "NUMBER",
-                description = "Queues per broker group (" + QUEUES + ").")
+                description = "Queues per broker group (" + QUEUES + " for a new topic).")
         private @Nullable Integer queues;
 
         @Option(
                 names = "--write-queues",
                 paramLabel = "NUMBER",
                 description =
-                        "Queues that producers use; 0 drains the topic. Default: all. Without"
-                                + " --queues, nothing else of an existing topic changes.")
+                        "Queues that producers use; 0 drains the topic. Default: all, unless the"
+                                + " topic is drained or has draining queues.")
         private @Nullable Integer writeQueues;
 
         @Option(
@@ -165,35 +171,45 @@ public final class TopicCommand extends CommandGroup {
             if (queues != null && queues < 1) {
                 throw new IllegalArgumentException("--queues must be positive: " + queues);
             }
-            // With the default number of queues, draining a larger topic would hide its messages.
-            TopicConfig existing =
-                    queues == null && writeQueues != null
-                            ? client.admin().topicSettings().get(topic)
-                            : null;
-            int read =
-                    existing == null
-                            ? Objects.requireNonNullElse(queues, QUEUES)
-                            : existing.readQueueNums();
-            int write = Objects.requireNonNullElse(writeQueues, read);
-            TopicConfig desired =
-                    existing == null
-                            ? new TopicConfig(
-                                    topic,
-                                    read,
-                                    write,
-                                    QueueData.PERM_READ | QueueData.PERM_WRITE,
-                                    false)
-                            : new TopicConfig(
-                                    topic, read, write, existing.perm(), existing.order());
-            if (existing != null && groups.isEmpty()) {
-                client.admin().changeTopic(desired);
-            } else {
-                client.admin().putTopic(desired, groups);
-            }
+            Collection<TopicConfig> stored = store(client.admin());
+            int read = stored.stream().mapToInt(TopicConfig::readQueueNums).max().orElseThrow();
+            int write = stored.stream().mapToInt(TopicConfig::writeQueueNums).max().orElseThrow();
             print(new Table("topic", "queues").row(topic, read));
             if (write == 0 && !json()) {
                 warnOfDraining(this, topic);
+            } else if (write < read && writeQueues == null && !json()) {
+                warn(
+                        "topic "
+                                + topic
+                                + " keeps its "
+                                + write
+                                + " write queues; see --write-queues");
             }
+        }
+
+        private Collection<TopicConfig> store(Admin admin) {
+            // Draining a topic does not add it to further broker groups.
+            if (queues == null && writeQueues != null && groups.isEmpty()) {
+                Collection<TopicConfig> changed = admin.changeTopic(topic, this::change);
+                if (!changed.isEmpty()) {
+                    return changed;
+                }
+            }
+            int perm = QueueData.PERM_READ | QueueData.PERM_WRITE;
+            return admin.createOrChangeTopic(
+                    new TopicConfig(topic, QUEUES, QUEUES, perm, false), groups, this::change);
+        }
+
+        private TopicConfig change(TopicConfig now) {
+            int read = Objects.requireNonNullElse(queues, now.readQueueNums());
+            if (writeQueues != null) {
+                return now.withQueues(read, writeQueues);
+            }
+            if (queues == null) {
+                return now;
+            }
+            boolean isDraining = now.writeQueueNums() < now.readQueueNums();
+            return now.withQueues(read, isDraining ? Math.min(now.writeQueueNums(), read) : read);
         }
     }
 

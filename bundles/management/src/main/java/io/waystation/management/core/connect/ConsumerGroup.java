@@ -32,7 +32,7 @@ public record ConsumerGroup(
                 : Optional.empty();
     }
 
-    static ConsumerGroup of(SubscriptionGroupConfig config) {
+    public static ConsumerGroup of(SubscriptionGroupConfig config) {
         return new ConsumerGroup(
                 config.groupName(),
                 config.retryMaxTimes(),

@@ -7,7 +7,7 @@ import io.waystation.wire.message.Deduplication;
 import io.waystation.wire.message.Names;
 
 /**
- * The settings of a topic, which are the same in every broker group.
+ * The settings of a topic in one broker group. They are usually the same in all.
  *
  * @param readQueues the number of queues that consumers share, 1 to 1024
  * @param writeQueues the number of queues that producers write to, 0 to 1024
@@ -40,7 +40,7 @@ public record Topic(
         this(name, readQueues, writeQueues, readable, writable, ordered, localFirst, 0);
     }
 
-    static Topic of(TopicConfig config) {
+    public static Topic of(TopicConfig config) {
         return new Topic(
                 config.topicName(),
                 config.readQueueNums(),
@@ -67,6 +67,39 @@ public record Topic(
                 writable,
                 ordered,
                 localFirst,
+                duplicateWindowSeconds);
+    }
+
+    /**
+     * Returns these settings with the changes that lead from {@code seen} to {@code desired}. A
+     * change of the read queues includes the write queues, so that no queue is only written.
+     */
+    public Topic withChanges(Topic seen, Topic desired) {
+        boolean isResized = seen.readQueues != desired.readQueues;
+        return new Topic(
+                name,
+                isResized ? desired.readQueues : readQueues,
+                isResized || seen.writeQueues != desired.writeQueues
+                        ? desired.writeQueues
+                        : writeQueues,
+                seen.readable != desired.readable ? desired.readable : readable,
+                seen.writable != desired.writable ? desired.writable : writable,
+                seen.ordered != desired.ordered ? desired.ordered : ordered,
+                seen.localFirst != desired.localFirst ? desired.localFirst : localFirst,
+                seen.duplicateWindowSeconds != desired.duplicateWindowSeconds
+                        ? desired.duplicateWindowSeconds
+                        : duplicateWindowSeconds);
+    }
+
+    public Topic withLocalFirst(boolean isOn) {
+        return new Topic(
+                name,
+                readQueues,
+                writeQueues,
+                readable,
+                writable,
+                ordered,
+                isOn,
                 duplicateWindowSeconds);
     }
 
