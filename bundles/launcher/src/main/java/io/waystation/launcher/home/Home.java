@@ -1,6 +1,7 @@
 package io.waystation.launcher.home;
 
 import io.waystation.launcher.host.FileErrors;
+import io.waystation.launcherapi.PendingSetup;
 import io.waystation.spi.access.ClientAccess;
 import io.waystation.spi.certificate.ClientCertificates;
 import io.waystation.spi.secret.KeyRing;
@@ -89,7 +90,7 @@ public record Home(Path root) {
 
     /** Returns the file that exists until a set-up from the environment has succeeded. */
     public Path pendingSetup() {
-        return root.resolve("setup-pending");
+        return root.resolve(PendingSetup.FILE);
     }
 
     /** Returns the file that captures the output of a node started in the background. */

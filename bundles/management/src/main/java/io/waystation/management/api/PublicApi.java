@@ -25,11 +25,23 @@ record PublicApi(
     @Endpoint(
             route = "POST /set-up",
             action = "",
-            summary = "Creates the first administrator with the node's setup code, and signs in",
+            summary =
+                    "Creates the first administrator with the node's setup code, and signs in; with"
+                            + " keys, also creates that client user and turns access control on",
             lenient = true)
     SignedIn setUp(
-            @Default("") String code, @Default("") String name, @Default("") String password) {
-        return begin(management.setUp(code, name, password, address));
+            @Default("") String code,
+            @Default("") String name,
+            @Default("") String password,
+            @Default("") String accessKey,
+            @Default("") String secretKey) {
+        return begin(
+                management.setUp(
+                        code,
+                        name,
+                        password,
+                        management.initialAccess(accessKey, secretKey),
+                        address));
     }
 
     @Endpoint(

@@ -38,10 +38,12 @@ import io.waystation.management.monitoring.alert.NodeAlarms;
 import io.waystation.management.monitoring.probe.NodeProbes;
 import io.waystation.management.monitoring.prometheus.Monitoring;
 import io.waystation.management.recovery.site.Consoles;
+import io.waystation.management.security.acl.InitialAccess;
 import io.waystation.management.security.acl.NodeAccess;
 import io.waystation.management.security.directory.Directory;
 import io.waystation.management.security.oidc.OpenIdConnect;
 import io.waystation.management.security.secrets.NodeSecrets;
+import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.cluster.ClusterUpgrade;
 import io.waystation.spi.site.SiteConfigurations;
 import io.waystation.spi.text.Text;
@@ -237,16 +239,37 @@ public final class Management {
         return accounts.isEmpty();
     }
 
+    /** Returns why the set-up that this node waits for has failed; otherwise an empty string. */
+    public String setupFailure() {
+        return node.get(NodeAccess.class).setupFailure();
+    }
+
+    /** Returns the access control for the first account, with a client user if keys are given. */
+    public InitialAccess initialAccess(String accessKey, String secretKey) {
+        return new InitialAccess(node.get(NodeAccess.class), accessKey, secretKey);
+    }
+
     /**
      * Creates the first account, an administrator, and signs it in.
      *
      * @param from the client's address
      */
     public Operator setUp(String code, String name, String password, String from) {
+        return setUp(code, name, password, initialAccess("", ""), from);
+    }
+
+    /** Like {@link #setUp(String, String, String, String)}, and stores access control with it. */
+    public Operator setUp(
+            String code, String name, String password, InitialAccess access, String from) {
         requireSetupCode(code, name, from);
-        Account account = accounts.addFirst(name, password);
+        ClusterFeatures features = node.get(ClusterFeatures.class);
+        Account account =
+                accounts.addFirst(name, password, stored -> access.changes(stored, features));
         credentials.endSetUp();
         guard.record(account.name(), from, SET_UP, new Change(account.name(), "", ""), "done");
+        access.audit(
+                (action, change) ->
+                        guard.record(account.name(), from, action, change, ActionGuard.DONE));
         return operator(account, from);
     }
 

@@ -21,6 +21,7 @@ import io.waystation.management.monitoring.metrics.HistoryStore;
 import io.waystation.management.monitoring.probe.Availability;
 import io.waystation.management.monitoring.probe.NodeProbes;
 import io.waystation.management.monitoring.prometheus.Monitoring;
+import io.waystation.management.security.acl.NodeAccess;
 import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.tls.NodeTls;
 import io.waystation.spi.transport.NodeTransport;
@@ -59,6 +60,7 @@ final class SamplingFeature implements ManagementFeature {
         monitoring.watchNode(
                 node.get(NodeLookup.class)::isStopping,
                 () -> Math.max(1, transport.nodes().size()));
+        monitoring.watchLockout(node.get(NodeAccess.class)::lockout);
         monitoring.watchJms(history.traffic().jms()::latest);
         monitoring.watchProbes(node.get(NodeProbes.class));
         node.onStop(monitoring::close);

@@ -29,9 +29,9 @@ public interface ClientAccess {
     AccessRules rules();
 
     /**
-     * Reports whether the node refuses all clients because it has lost its list of client users.
-     * Returns an explanation and the remedy if so, and empty otherwise. Thread-safe and
-     * non-blocking.
+     * Reports whether the node refuses all clients because it has lost its list of client users, or
+     * waits for its set-up. Returns an explanation and the remedy if so, and empty otherwise.
+     * Thread-safe and non-blocking.
      */
     default Optional<String> lockout() {
         return Optional.empty();

@@ -64,7 +64,8 @@ final class ImageTest {
 
             ImageContainer weak = host.start(image, "node", "WAYSTATION_ADMIN_PASSWORD=short");
             weak.await("the refusal", () -> weak.errors().contains("password"));
-            assertContains("or has failed; see the node's output\nexit 1", weak.health());
+            assertContains(
+                    "has failed: A password must have 8 to 200 characters\nexit 1", weak.health());
             ImageHost.send("localhost:9876", "outside");
             weak.kill();
 

@@ -96,6 +96,12 @@ final class Pods implements AutoCloseable {
         running.remove(name).destroyForcibly().waitFor();
     }
 
+    void killAll() throws InterruptedException {
+        for (String name : List.copyOf(running.keySet())) {
+            kill(name);
+        }
+    }
+
     /** Runs a script beside a pod's process, and returns its output. It must succeed. */
     String exec(String name, String script) throws Exception {
         Path file =

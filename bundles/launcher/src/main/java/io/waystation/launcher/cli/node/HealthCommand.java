@@ -7,6 +7,7 @@ import io.waystation.launcher.home.Home;
 import io.waystation.launcher.home.NodeLock;
 import io.waystation.launcher.home.StartException;
 import io.waystation.launcher.node.NodeState;
+import io.waystation.launcherapi.PendingSetup;
 
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +16,6 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -46,10 +46,13 @@ public final class HealthCommand implements Callable<Integer> {
         if (!phase.equals(Optional.of(NodeState.Phase.READY))) {
             throw new StartException("The node is not ready; see 'waystation status'");
         }
-        if (Files.exists(home.pendingSetup())) {
+        PendingSetup pending = PendingSetup.read(home.root()).orElse(null);
+        if (pending != null) {
             throw new StartException(
-                    "The set-up from the environment is still running or has failed; see the node's"
-                            + " output");
+                    pending.failure().isEmpty()
+                            ? "The set-up from the environment is still running or has failed; see"
+                                    + " the node's output"
+                            : "The set-up from the environment has failed: " + pending.failure());
         }
         LocalApi.requireReady(home, TIMEOUT);
         System.out.println("UP");

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
@@ -50,6 +51,11 @@ public final class Accounts {
 
     public boolean isEmpty() {
         return all(store.current()).isEmpty();
+    }
+
+    /** Returns whether documents contain an account. */
+    public static boolean existIn(Map<String, String> documents) {
+        return documents.keySet().stream().anyMatch(Account::isKey);
     }
 
     /** Returns an account from this node's cached copy. */
@@ -92,7 +98,14 @@ public final class Accounts {
     }
 
     Account add(String typedName, Grant grant, String password) {
-        return add(typedName, grant, password, grant::validate);
+        return add(
+                typedName,
+                grant,
+                password,
+                stored -> {
+                    grant.validate(stored);
+                    return Map.of();
+                });
     }
 
     /**
@@ -101,6 +114,16 @@ public final class Accounts {
      * @throws ManagementException CONFLICT if an account already exists
      */
     public Account addFirst(String typedName, String password) {
+        return addFirst(typedName, password, _ -> Map.of());
+    }
+
+    /**
+     * Like {@link #addFirst(String, String)}.
+     *
+     * @param also returns further updates of the documents, which are stored in the same change
+     */
+    public Account addFirst(
+            String typedName, String password, UnaryOperator<Map<String, String>> also) {
         return add(
                 typedName,
                 Grant.of(Role.ADMINISTRATOR),
@@ -109,20 +132,25 @@ public final class Accounts {
                     if (!all(stored).isEmpty()) {
                         throw Rejection.ALREADY_SET_UP.exception();
                     }
+                    return also.apply(stored.values());
                 });
     }
 
     private Account add(
-            String typedName, Grant grant, String password, Consumer<KeyValues> condition) {
+            String typedName,
+            Grant grant,
+            String password,
+            Function<KeyValues, Map<String, String>> checkedUpdates) {
         String name = name(typedName);
         String hash = passwords.hash(password);
         store.change(
                 stored -> {
-                    condition.accept(stored);
+                    Map<String, String> updates = new TreeMap<>(checkedUpdates.apply(stored));
                     if (find(stored, name).isPresent()) {
                         throw Rejection.ALREADY_EXISTS.exception(name);
                     }
-                    return put(new Account(name, grant, hash, 0, 0, versionAfter(stored)));
+                    updates.putAll(put(new Account(name, grant, hash, 0, 0, versionAfter(stored))));
+                    return updates;
                 });
         return find(name).orElseThrow(() -> missing(name));
     }

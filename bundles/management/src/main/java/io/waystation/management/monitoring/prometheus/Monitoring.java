@@ -59,6 +59,7 @@ public final class Monitoring {
     private volatile Supplier<JmsSample> jms = () -> JmsSample.UNUSED;
     private volatile @Nullable NodeProbes probes;
     private volatile BooleanSupplier isStopping = () -> false;
+    private volatile Supplier<Optional<String>> lockout = Optional::empty;
     private volatile IntSupplier clusterNodes = () -> 1;
     private volatile StorageReport storage = StorageReport.EMPTY;
     private volatile List<ConsumerHealth> consumers = List.of();
@@ -115,6 +116,11 @@ public final class Monitoring {
         this.clusterNodes = clusterNodes;
     }
 
+    /** Sets the source of why this node refuses all clients, if it does. It must not block. */
+    public void watchLockout(Supplier<Optional<String>> source) {
+        lockout = source;
+    }
+
     public void update(Sample sample) {
         latest = sample;
     }
@@ -136,6 +142,10 @@ public final class Monitoring {
         }
         if (!areRolesRunning.getAsBoolean()) {
             return Optional.of("A role of this node is not running");
+        }
+        Optional<String> refusal = lockout.get();
+        if (refusal.isPresent()) {
+            return refusal;
         }
         if (clock.millis() - sample.timeMs() > SAMPLE_AGE_MS_MAX || sample.groups().isEmpty()) {
             return Optional.of("No broker group is known to be reachable");

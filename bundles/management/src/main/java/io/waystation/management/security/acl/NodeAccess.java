@@ -19,9 +19,11 @@ import io.waystation.management.security.secrets.NodeSecrets;
 import io.waystation.spi.access.AccessRules;
 import io.waystation.spi.access.ClientAccess;
 import io.waystation.spi.access.ClientChange;
+import io.waystation.spi.access.ClientRights;
 import io.waystation.spi.access.RateLimit;
 import io.waystation.spi.alarm.NodeAlarmSource;
 import io.waystation.spi.alarm.ReplicaAlarm;
+import io.waystation.spi.env.BackgroundExecutor;
 import io.waystation.spi.store.BackupSettings;
 import io.waystation.wire.Credentials;
 
@@ -40,6 +42,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -53,7 +56,7 @@ import java.util.stream.Stream;
  *
  * <p>Losing files never turns access control off. An {@link AccessMarker} outside the data
  * directory records that it is on. If the marker exists but the client users are missing, the node
- * refuses all clients.
+ * refuses all clients. So it does while a {@link SetupGuard} waits for the node's set-up.
  */
 @Component(
         service = {ClientAccess.class, NodeAccess.class, NodeAlarmSource.class},
@@ -79,7 +82,12 @@ public final class NodeAccess implements ClientAccess, NodeAlarmSource {
                     + " Unless another restored node imports them, run 'waystation backup restore"
                     + " DIR --replace --settings' again";
 
+    private static final Duration SETUP_POLL_INTERVAL = Duration.ofMillis(200);
+
     private final Path data;
+    private final SetupGuard setup;
+    private final BackgroundExecutor setupPoller =
+            new BackgroundExecutor("setup-guard", 1, (name, e) -> LOG.error("{} failed", name, e));
     private final AccessMarker marker;
     private final NodeKeysFile nodeKeys;
     private final CertificateFiles certificateFiles;
@@ -91,6 +99,10 @@ public final class NodeAccess implements ClientAccess, NodeAlarmSource {
     private final AccessTable table = new AccessTable(InstantSource.system());
 
     private volatile AccessRules rules = new AccessRules(true, Map.of());
+
+    /** The rules during the set-up, which admit only the nodes' own requests. */
+    private volatile AccessRules nodesOnly = rules;
+
     private volatile List<RateLimit> rateLimits = List.of();
     private volatile boolean acceptsSofaMqSignature;
     private volatile Optional<String> lockout = Optional.empty();
@@ -144,6 +156,7 @@ public final class NodeAccess implements ClientAccess, NodeAlarmSource {
                         store.isStandalone() ? () -> {} : startManagement);
         this.data = data;
         this.store = store;
+        setup = new SetupGuard(data.resolveSibling(""));
         marker = new AccessMarker(data.resolveSibling(ClientAccess.MARKER));
         certificateFiles = new CertificateFiles(data);
         nodeKeys = new NodeKeysFile(data);
@@ -151,6 +164,17 @@ public final class NodeAccess implements ClientAccess, NodeAlarmSource {
         secrets = cipher.reader(this::reopen);
         restored = isRestoring(data) ? entries(readRestored()) : null;
         unfollow = store.follow(this::update);
+        if (setup.isClosed()) {
+            setupPoller.repeat(SETUP_POLL_INTERVAL, SETUP_POLL_INTERVAL, this::pollSetup);
+        }
+    }
+
+    /** The set-up is another process, which reports through files. */
+    private void pollSetup() {
+        update();
+        if (!setup.isClosed()) {
+            setupPoller.shutdown();
+        }
     }
 
     @Override
@@ -165,7 +189,7 @@ public final class NodeAccess implements ClientAccess, NodeAlarmSource {
 
     @Override
     public AccessRules rules() {
-        return rules;
+        return setup.isClosed() ? nodesOnly : rules;
     }
 
     @Override
@@ -205,19 +229,28 @@ public final class NodeAccess implements ClientAccess, NodeAlarmSource {
 
     @Override
     public Optional<String> lockout() {
-        return lockout;
+        return setup.reason().or(() -> lockout);
+    }
+
+    /** Returns whether the node refuses clients until a set-up has turned access control on. */
+    public boolean awaitsAccessControl() {
+        return setup.awaitsAccessControl();
+    }
+
+    /** Returns why the set-up that the node waits for has failed; otherwise an empty string. */
+    public String setupFailure() {
+        return setup.failure();
     }
 
     @Override
     public List<ReplicaAlarm> alarms() {
-        return Stream.concat(
-                        lockout()
-                                .map(
-                                        reason ->
-                                                new ReplicaAlarm(
-                                                        "CLIENT_USERS_MISSING", "", 0, reason))
+        return Stream.of(
+                        setup.alarm().stream(),
+                        lockout
+                                .map(why -> new ReplicaAlarm("CLIENT_USERS_MISSING", "", 0, why))
                                 .stream(),
                         certificates.alarms().stream())
+                .flatMap(alarms -> alarms)
                 .toList();
     }
 
@@ -282,6 +315,7 @@ public final class NodeAccess implements ClientAccess, NodeAlarmSource {
             }
         }
         applied = shared;
+        setup.update(shared.values());
         // A lockout that is only assumed must end when the image is put back.
         if (areFilesDue && (lockout.isEmpty() || shared.revision() > 0)) {
             writeFiles();
@@ -306,6 +340,8 @@ public final class NodeAccess implements ClientAccess, NodeAlarmSource {
             LOG.error("The stored client users are malformed: {}", e.getClass().getName());
             rules = use(secrets.open(entries(StoredClientUsers.control(true))));
         }
+        ClientRights node = rules.users().get(NODE_USER);
+        nodesOnly = new AccessRules(true, node == null ? Map.of() : Map.of(NODE_USER, node));
         certificates.apply(inForce.plain().values());
         areFilesDue = true;
     }
@@ -378,6 +414,7 @@ public final class NodeAccess implements ClientAccess, NodeAlarmSource {
     @Deactivate
     public void close() {
         unfollow.run();
+        setupPoller.close();
         secrets.close();
         audit.close();
     }

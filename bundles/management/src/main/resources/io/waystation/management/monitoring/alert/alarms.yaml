@@ -1272,6 +1272,20 @@
   manual: tasks/tls.md#expiry-alarm
   ownKind: true
 
+- name: SETUP_FAILED
+  severity: critical
+  scope: node
+  revision: 2
+  condition: a set-up from the environment with access control, TLS or a join token has failed; the node refuses all clients
+  en:
+    title: Set-up failed
+    remedy: Correct the variable, and restart the node.
+  zh:
+    title: 初始化失败
+    remedy: 请更正该环境变量，然后重启节点。
+  page: nodes
+  manual: tasks/containers.md#when-the-set-up-fails
+
 - name: CLIENT_USERS_MISSING
   severity: critical
   scope: node

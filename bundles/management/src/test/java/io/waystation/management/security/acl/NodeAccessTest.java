@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.controller.ControllerState;
 import io.waystation.controller.KeyValues;
+import io.waystation.launcherapi.PendingSetup;
+import io.waystation.launcherapi.PendingSetup.Protection;
 import io.waystation.management.ManagementException;
 import io.waystation.management.core.metadata.NodeMetadata;
 import io.waystation.management.core.state.ManualController;
@@ -30,6 +32,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** Tests that a node enforces access control from startup, with or without a controller leader. */
@@ -183,6 +186,55 @@ final class NodeAccessTest {
         node = node();
         controller.publish();
         assertTrue(node.lockout().isPresent(), "although the controller has lost its data too");
+    }
+
+    @Test
+    void refusesClientsUntilTheSetUpHasCreatedTheFirstAccount() throws IOException {
+        requestSetUp(Protection.ACCESS_CONTROL, "The password is too short");
+        NodeAccess node = node();
+        controller.set(1, Map.of());
+        controller.publish();
+        assertEquals(new AccessRules(true, Map.of()), node.rules());
+        assertTrue(node.lockout().orElseThrow().endsWith("The password is too short"));
+        assertEquals("SETUP_FAILED", node.alarms().getFirst().kind());
+
+        switchOn();
+        controller.publish();
+        assertTrue(node.rules().users().containsKey("shop"));
+        assertEquals(List.of(), node.alarms());
+        node.close();
+    }
+
+    @Test
+    void staysClosedWhileItHasToApplyTheInitialValues() throws IOException {
+        requestSetUp(Protection.OTHER, "");
+        Files.createFile(data.resolveSibling(PendingSetup.INITIAL_VALUES_FILE));
+        NodeAccess node = node();
+        switchOn();
+        controller.publish();
+        assertEquals(Set.of(NodeAccess.NODE_USER), node.rules().users().keySet());
+
+        Files.delete(data.resolveSibling(PendingSetup.FILE));
+        controller.publish();
+        assertTrue(node.rules().users().containsKey("shop"));
+        node.close();
+    }
+
+    @Test
+    void theStoredSettingDecidesOnANodeThatWasSetUpBefore() throws IOException {
+        node();
+        controller.set(1, Map.of("account.ada", "secret of ada"));
+        controller.publish();
+
+        requestSetUp(Protection.ACCESS_CONTROL, "");
+        controller.hasLeader = false;
+        assertSame(AccessRules.NONE, node().rules());
+    }
+
+    private void requestSetUp(Protection protection, String failure) throws IOException {
+        Files.writeString(
+                data.resolveSibling(PendingSetup.FILE),
+                new PendingSetup(protection, failure).text());
     }
 
     @Test

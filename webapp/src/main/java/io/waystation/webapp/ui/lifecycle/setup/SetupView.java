@@ -87,6 +87,7 @@ public final class SetupView extends VerticalLayout
         add(
                 new H1(getTranslation("setup.title")),
                 node,
+                unattendedFailure(management.setupFailure()),
                 joinInstead,
                 code,
                 name,
@@ -95,6 +96,14 @@ public final class SetupView extends VerticalLayout
                 submit,
                 new HelpLink("start/first-cluster.md"),
                 problem);
+    }
+
+    private Paragraph unattendedFailure(String cause) {
+        Paragraph notice = new Paragraph(getTranslation("setup.failed", cause));
+        notice.setId("unattended-failure");
+        notice.addClassName("problem");
+        notice.setVisible(!cause.isEmpty());
+        return notice;
     }
 
     private void setUp() {

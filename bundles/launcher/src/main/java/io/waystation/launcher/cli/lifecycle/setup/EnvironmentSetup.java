@@ -9,8 +9,12 @@ import io.waystation.launcher.home.Installation;
 import io.waystation.launcher.home.NodeLock;
 import io.waystation.launcher.node.Node;
 import io.waystation.launcher.node.NodeState;
+import io.waystation.launcherapi.PendingSetup;
+import io.waystation.launcherapi.PendingSetup.Protection;
 import io.waystation.spi.file.DurableFiles;
+import io.waystation.spi.settings.SettingText;
 import io.waystation.spi.text.Text;
+import io.waystation.spi.tls.TlsPolicy;
 
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +47,7 @@ public final class EnvironmentSetup {
 
     private static final String STRATEGY = "broker.strategy";
     private static final String NODES = "cluster.nodes";
+    private static final String TLS_MODE = "tls.mode";
     private static final List<String> ANSWERS =
             Stream.concat(
                             Stream.of(
@@ -61,7 +66,8 @@ public final class EnvironmentSetup {
      * @param answers the variables for {@code waystation setup}
      * @param overrides the settings that a read-only file could not take
      */
-    record Rest(Map<String, String> answers, Map<String, String> overrides) {}
+    record Rest(
+            Map<String, String> answers, Map<String, String> overrides, Protection protection) {}
 
     private EnvironmentSetup() {}
 
@@ -86,7 +92,7 @@ public final class EnvironmentSetup {
             Files.deleteIfExists(home.pendingSetup());
             return rest.overrides;
         }
-        Files.write(home.pendingSetup(), new byte[0]);
+        DurableFiles.replace(home.pendingSetup(), new PendingSetup(rest.protection, "").text());
         ProcessBuilder setup =
                 new ProcessBuilder(
                         installation.script().toString(),
@@ -106,7 +112,8 @@ public final class EnvironmentSetup {
         Map<String, String> settings = SettingVariables.read(variables, ANSWERS);
         List<String> keys = new ArrayList<>(ANSWERS);
         Map<String, String> written = SettingsFile.values(home.settings());
-        if (!settings.containsKey(NODES) && !written.containsKey(NODES)) {
+        boolean isClusterNode = settings.containsKey(NODES) || written.containsKey(NODES);
+        if (!isClusterNode) {
             // As in 'waystation setup', a strategy founds a cluster.
             keys.add(STRATEGY);
         }
@@ -115,9 +122,11 @@ public final class EnvironmentSetup {
             Optional.ofNullable(settings.remove(key))
                     .ifPresent(value -> answers.put(SettingVariables.nameOf(key), value));
         }
+        Protection protection = Protection.NONE;
         if (!answers.isEmpty()) {
-            SetupAnswers unused =
-                    SetupAnswers.of(new SettingsFile.Content(List.of(), List.of()), answers);
+            protection =
+                    SetupAnswers.of(new SettingsFile.Content(List.of(), List.of()), answers)
+                            .protection(usesTls(settings, written), isClusterNode);
         }
         // A lost settings file gets all variables again.
         Map<String, String> previous =
@@ -131,12 +140,18 @@ public final class EnvironmentSetup {
                 });
         try {
             write(home, settings, previous, written);
-            return new Rest(answers, Map.of());
+            return new Rest(answers, Map.of(), protection);
         } catch (FileSystemException e) {
-            return new Rest(answers, overrides(settings, e));
+            return new Rest(answers, overrides(settings, e), protection);
         } catch (UncheckedIOException e) {
-            return new Rest(answers, overrides(settings, e.getCause()));
+            return new Rest(answers, overrides(settings, e.getCause()), protection);
         }
+    }
+
+    private static boolean usesTls(Map<String, String> variables, Map<String, String> written) {
+        String disabled = TlsPolicy.DISABLED.label();
+        String mode = variables.getOrDefault(TLS_MODE, written.getOrDefault(TLS_MODE, ""));
+        return !mode.isEmpty() && !SettingText.bare(mode).equalsIgnoreCase(disabled);
     }
 
     /** Removes the variables with defaults, and returns them under the names of the settings. */

@@ -31,9 +31,20 @@ record InitialValues(Map<String, String> answers) {
         return KEYS.stream().filter(answers::containsKey).toList();
     }
 
+    /**
+     * Returns the fields with which {@code POST /set-up} turns access control on. It does so
+     * together with the first account, which other nodes take as the sign that the set-up is done.
+     */
+    Map<String, String> clientKeys() {
+        return answers.containsKey(ACCESS_KEY)
+                ? Map.of("accessKey", value(ACCESS_KEY), "secretKey", value(SECRET_KEY))
+                : Map.of();
+    }
+
     /** Applies the values through an administrator's session, access control first. */
     void apply(ApiClient administrator) {
-        if (answers.containsKey(ACCESS_KEY)) {
+        if (answers.containsKey(ACCESS_KEY)
+                && !administrator.get("/access-control").path("on").asBoolean()) {
             requireKeys(administrator);
         }
         if (answers.containsKey(TRUSTED_PROXIES)) {
@@ -74,6 +85,7 @@ record InitialValues(Map<String, String> answers) {
         }
     }
 
+    /** Completes a set-up that release 1.1.0 began, which created the account alone. */
     private void requireKeys(ApiClient administrator) {
         try {
             JsonNode unused =

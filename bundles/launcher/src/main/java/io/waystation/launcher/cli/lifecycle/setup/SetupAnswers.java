@@ -3,6 +3,7 @@ package io.waystation.launcher.cli.lifecycle.setup;
 import io.waystation.launcher.config.SettingVariables;
 import io.waystation.launcher.config.SettingsFile;
 import io.waystation.launcher.home.ConfigurationException;
+import io.waystation.launcherapi.PendingSetup.Protection;
 import io.waystation.spi.settings.Setting;
 import io.waystation.spi.settings.SettingText;
 import io.waystation.spi.settings.catalog.SettingsCatalog;
@@ -132,6 +133,21 @@ record SetupAnswers(Map<String, String> values) {
                     "A joining node gets its accounts and strategy from the cluster: omit"
                             + " admin.password and broker.strategy");
         }
+    }
+
+    /**
+     * Returns what these answers protect a node with.
+     *
+     * @param isClusterNode whether the node has already founded or joined its cluster
+     */
+    Protection protection(boolean usesTls, boolean isClusterNode) {
+        if (values.containsKey(InitialValues.ACCESS_KEY)) {
+            return Protection.ACCESS_CONTROL;
+        }
+        boolean hasWork = values.containsKey(ADMIN_PASSWORD) || !isClusterNode;
+        return hasWork && (usesTls || values.containsKey(JOIN_TOKEN))
+                ? Protection.OTHER
+                : Protection.NONE;
     }
 
     /** Returns the body of {@code POST /node-setup}. */

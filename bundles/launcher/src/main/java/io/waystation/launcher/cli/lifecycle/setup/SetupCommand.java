@@ -4,6 +4,8 @@ import io.waystation.launcher.cli.GlobalOptions;
 import io.waystation.launcher.config.SettingsFile;
 import io.waystation.launcher.home.ExitCode;
 import io.waystation.launcher.home.Home;
+import io.waystation.launcherapi.PendingSetup;
+import io.waystation.spi.file.DurableFiles;
 
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 
 /** The {@code waystation setup} command. */
@@ -49,9 +52,30 @@ public final class SetupCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         SetupAnswers answers = SetupAnswers.of(written(), System.getenv());
         Home home = GlobalOptions.of(spec).home();
-        new UnattendedSetup(home, timeoutSeconds).run(answers);
+        UnattendedSetup setup = new UnattendedSetup(home, timeoutSeconds);
+        try {
+            setup.run(answers);
+        } catch (IOException | RuntimeException e) {
+            recordFailure(home, e);
+            throw e;
+        }
         Files.deleteIfExists(home.pendingSetup());
         return ExitCode.OK;
+    }
+
+    /** Tells a node that waits for its set-up why that has failed. */
+    private static void recordFailure(Home home, Exception failure) {
+        PendingSetup pending = PendingSetup.read(home.root()).orElse(null);
+        if (pending == null) {
+            return;
+        }
+        String cause = Objects.requireNonNullElse(failure.getMessage(), failure.toString());
+        try {
+            DurableFiles.replace(
+                    home.pendingSetup(), new PendingSetup(pending.protection(), cause).text());
+        } catch (IOException e) {
+            failure.addSuppressed(e);
+        }
     }
 
     private SettingsFile.Content written() throws IOException {

@@ -13,6 +13,7 @@ import io.waystation.launcher.home.Logging;
 import io.waystation.launcher.home.NodeLock;
 import io.waystation.launcher.home.StartException;
 import io.waystation.launcher.node.NodeState;
+import io.waystation.launcherapi.PendingSetup;
 
 import org.jspecify.annotations.Nullable;
 
@@ -133,7 +134,7 @@ final class UnattendedSetup {
 
     /** Returns the file that exists while this node may have to apply the initial values. */
     private Path initialValuesDue() {
-        return home.root().resolve("setup-initial");
+        return home.root().resolve(PendingSetup.INITIAL_VALUES_FILE);
     }
 
     private void applyInitialValues(SetupAnswers answers) throws IOException {
@@ -207,20 +208,15 @@ final class UnattendedSetup {
         String name = answers.getOrDefault(SetupAnswers.ADMIN_NAME, "admin");
         // An earlier request whose outcome is unknown may have created the account.
         boolean wasRequested = Files.exists(initialValuesDue());
-        if (!new InitialValues(answers).given().isEmpty()) {
+        InitialValues initial = new InitialValues(answers);
+        if (!initial.given().isEmpty()) {
             Files.write(initialValuesDue(), new byte[0]);
         }
         try {
-            JsonNode unused =
-                    client.post(
-                            "/set-up",
-                            Map.of(
-                                    "code",
-                                    Files.readString(code),
-                                    "name",
-                                    name,
-                                    "password",
-                                    password));
+            Map<String, String> request = new TreeMap<>(initial.clientKeys());
+            request.putAll(
+                    Map.of("code", Files.readString(code), "name", name, "password", password));
+            JsonNode unused = client.post("/set-up", request);
             System.out.println("Created the administrator " + name + ".");
         } catch (NoSuchFileException | ApiException e) {
             if (!wasRequested && !(e instanceof ApiException failure && failure.isUnavailable())) {
