@@ -81,7 +81,7 @@ final class FailedSetupTest {
         pods = new Pods(List.of("n1"));
         Map<String, String> variables = new HashMap<>(clusterOf(List.of("n1")));
         variables.put("WAYSTATION_TLS_MODE", "permissive");
-        variables.put("WAYSTATION_PUBLISHED_ADDRESS", "n1:10911");
+        variables.put("WAYSTATION_PUBLISHED_ADDRESS", "balancer:10911");
         variables.put("WAYSTATION_ADMIN_PASSWORD", "secret");
         startAlone(variables);
         assertClosed(List.of("n1"), SHORT_PASSWORD);
