@@ -24,6 +24,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 
 import javax.net.ssl.SSLException;
@@ -42,6 +44,7 @@ public final class ApiClient implements AutoCloseable {
     private final HttpClient http;
     private final String url;
     private final Duration timeout;
+    private final SortedSet<String> unknownGroups = new TreeSet<>();
     private String token = "";
 
     private ApiClient(String url, Duration timeout, HttpClient.Builder builder) {
@@ -237,8 +240,16 @@ public final class ApiClient implements AutoCloseable {
         return parse(exchange(request));
     }
 
+    /** Returns the broker groups that the responses so far have omitted, sorted. */
+    public List<String> unknownBrokerGroups() {
+        return List.copyOf(unknownGroups);
+    }
+
     /** Returns the JSON body of a response, or throws the error that it reports. */
     private JsonNode parse(HttpResponse<byte[]> response) {
+        response.headers()
+                .firstValue("X-Unknown-Broker-Groups")
+                .ifPresent(names -> unknownGroups.addAll(List.of(names.split(","))));
         String status = "HTTP " + response.statusCode() + " from " + url;
         try {
             JsonNode body = JSON.readTree(response.body());

@@ -22,8 +22,10 @@ import io.waystation.wire.jms.JmsOperation;
 import io.waystation.wire.jms.JmsProtocol;
 import io.waystation.wire.message.StoredMessage;
 
-import java.util.ArrayList;
+import org.jspecify.annotations.Nullable;
+
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,22 +41,54 @@ import java.util.function.UnaryOperator;
  * have been answered. An operation on several brokers contacts them one after another and stops at
  * the first failure. If a request that changes something gets no response, it fails with {@link
  * Failure#UNCERTAIN} and is not retried. Thread-safe.
+ *
+ * <p>A change waits through an election. It is refused before it has any effect if a broker group
+ * that it may concern is still {@linkplain GroupCalls unknown}; only a new topic is created in the
+ * other groups. A read omits the groups that have no master. Use {@link #reportingTo} to learn
+ * which those are, or {@link #requiringAllGroups} if a decision depends on the result.
  */
 public final class Admin {
 
     private final ClientCore core;
+    private final GroupCalls groups;
     private final TopicAdmin topics;
     private final ConsumerGroupAdmin consumerGroups;
     private final StoredMessages messages;
 
     Admin(ClientCore core) {
-        this.core = core;
-        topics = new TopicAdmin(this, core);
-        consumerGroups = new ConsumerGroupAdmin(this, core);
-        messages = new StoredMessages(this, core);
+        this(core, false, null);
     }
 
-    /** Returns the cluster's broker groups and their addresses. */
+    private Admin(ClientCore core, boolean requiresAll, @Nullable UnknownGroups report) {
+        this.core = core;
+        groups = new GroupCalls(this, requiresAll, report);
+        topics = new TopicAdmin(this, core);
+        consumerGroups = new ConsumerGroupAdmin(this, core);
+        messages = new StoredMessages(this, core, topics);
+    }
+
+    /**
+     * Returns a view whose reads return what is known, also if a master does not respond. It adds
+     * every broker group that a result omits to {@code report}.
+     */
+    public Admin reportingTo(UnknownGroups report) {
+        return new Admin(core, false, report);
+    }
+
+    /**
+     * Returns a view that omits no broker group. Its reads wait through an election, and then fail
+     * with {@link Failure#UNAVAILABLE} if a group is unknown.
+     */
+    public Admin requiringAllGroups() {
+        return new Admin(core, true, null);
+    }
+
+    /** Returns the means to send a request to every broker group. */
+    public GroupCalls brokerGroups() {
+        return groups;
+    }
+
+    /** Returns the running broker groups and their addresses; {@link GroupCalls} has all. */
     public ClusterInfo cluster() {
         return await(core.nameServers().cluster());
     }
@@ -226,32 +260,38 @@ public final class Admin {
     private <T> Settings<T> refreshSettings(
             Settings<T> known, int code, Function<byte[], Map<String, T>> decoder) {
         Map<String, Settings.Table<T>> tables = new LinkedHashMap<>();
-        for (String address : masters()) {
-            Settings.Table<T> cached = known.of(address);
-            tables.put(
-                    address,
-                    invoke(
-                            address,
-                            request(code).add(SettingsVersion.KNOWN, cached.version),
-                            response -> {
-                                long version = response.optionalLong(SettingsVersion.NOW, -1);
-                                return version >= 0 && version == cached.version
-                                        ? cached
-                                        : new Settings.Table<>(
-                                                version, decoder.apply(response.bodyBytes()));
-                            }));
-        }
+        groups.query(group -> fetchSettings(group.master(), known, code, decoder))
+                .values()
+                .forEach(tables::putAll);
         return known.consistsOf(tables) ? known : new Settings<>(tables);
+    }
+
+    private <T> Map<String, Settings.Table<T>> fetchSettings(
+            String address, Settings<T> known, int code, Function<byte[], Map<String, T>> decoder) {
+        Settings.Table<T> cached = known.of(address);
+        return Collections.singletonMap(
+                address,
+                invoke(
+                        address,
+                        request(code).add(SettingsVersion.KNOWN, cached.version),
+                        response -> {
+                            long version = response.optionalLong(SettingsVersion.NOW, -1);
+                            return version >= 0 && version == cached.version
+                                    ? cached
+                                    : new Settings.Table<>(
+                                            version, decoder.apply(response.bodyBytes()));
+                        }));
     }
 
     /**
      * Creates or updates a topic on every broker group, but does not add it to a {@linkplain
      * GroupTopics#weakness weaker} one. Omitted attributes keep their values.
      *
-     * @throws WaystationException ({@code UNAVAILABLE}) if only weaker groups have a master
+     * @throws WaystationException ({@code UNAVAILABLE}) if only weaker groups have a master, or if
+     *     the topic exists and a group is unknown
      */
     public void putTopic(TopicConfig topic) {
-        topics.put(topic);
+        putTopic(topic, Collections.emptySet());
     }
 
     /**
@@ -262,18 +302,18 @@ public final class Admin {
      *     nothing is changed then
      */
     public void putTopic(TopicConfig topic, Set<String> brokerGroups) {
-        if (brokerGroups.isEmpty()) {
-            putTopic(topic);
-            return;
-        }
-        List<GroupTopics> groups = new ArrayList<>();
-        brokerGroups.forEach(group -> groups.add(topicsOf(group)));
-        groups.forEach(group -> group.put(topic));
+        topics.createOrChange(topic, brokerGroups, current -> topic);
     }
 
-    /** Changes a topic on the broker groups that have it. */
+    /**
+     * Changes a topic on the broker groups that have it.
+     *
+     * @throws WaystationException ({@code NOT_FOUND}) if none has it
+     */
     public void changeTopic(TopicConfig topic) {
-        putTopicAt(topic, await(core.routes().refresh(topic.topicName())).masters().values());
+        if (topics.change(topic.topicName(), current -> topic).isEmpty()) {
+            throw topics.absent(topic.topicName());
+        }
     }
 
     /**
@@ -294,14 +334,12 @@ public final class Admin {
      *
      * @param initial the settings to start with if no broker group has the topic
      * @param brokerGroups the only groups to change; empty for all except weaker ones that lack it
+     * @param change returns a broker group's new settings for its current ones. If it returns its
+     *     argument, an unknown group is no obstacle
      */
     public List<TopicConfig> createOrChangeTopic(
             TopicConfig initial, Set<String> brokerGroups, UnaryOperator<TopicConfig> change) {
         return topics.createOrChange(initial, brokerGroups, change);
-    }
-
-    void putTopicAt(TopicConfig topic, Collection<String> addresses) {
-        topics.putAt(topic, addresses);
     }
 
     /**
@@ -310,13 +348,12 @@ public final class Admin {
      * @throws WaystationException ({@code UNAVAILABLE}) if the broker group currently has no master
      */
     public GroupTopics topicsOf(String brokerGroup) {
-        BrokerData group = cluster().brokers().get(brokerGroup);
+        BrokerData group = groups.routes().get(brokerGroup);
         String master = group == null ? null : group.addresses().get(0L);
         if (master == null) {
-            throw new WaystationException(
-                    Failure.UNAVAILABLE, "broker group " + brokerGroup + " has no master now");
+            throw GroupCalls.noMaster(brokerGroup);
         }
-        return new GroupTopics(this, master);
+        return new GroupTopics(this, brokerGroup, master);
     }
 
     /**
@@ -471,14 +508,6 @@ public final class Admin {
             StoredMessage message,
             Map<String, String> properties) {
         messages.sendAgain(group, queue, message, properties);
-    }
-
-    Set<String> masters() {
-        Set<String> masters = cluster().masters();
-        if (masters.isEmpty()) {
-            throw new WaystationException(Failure.UNAVAILABLE, "the name server knows no master");
-        }
-        return masters;
     }
 
     void update(String address, RemotingCommand request) {

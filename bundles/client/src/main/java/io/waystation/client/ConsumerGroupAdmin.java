@@ -13,16 +13,20 @@ import io.waystation.wire.body.SubscriptionGroupConfig;
 
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /** Changes and inspects consumer groups for {@link Admin}. Thread-safe. */
 final class ConsumerGroupAdmin {
+    private static final String GROUP = "consumerGroup";
+
     private final Admin admin;
     private final ClientCore core;
 
@@ -33,33 +37,49 @@ final class ConsumerGroupAdmin {
 
     void put(SubscriptionGroupConfig group) {
         ProducerOptions.checkedGroup(group.groupName());
-        admin.masters().forEach(address -> new GroupTopics(admin, address).put(group));
+        GroupCalls groups = admin.brokerGroups();
+        groups.change(groups.requireAll().keySet(), each -> each.put(group));
     }
 
     List<SubscriptionGroupConfig> createOrChange(
             SubscriptionGroupConfig initial, UnaryOperator<SubscriptionGroupConfig> change) {
         String name = ProducerOptions.checkedGroup(initial.groupName());
-        // A request for one consumer group would create it, with the defaults.
-        Settings<SubscriptionGroupConfig> current = admin.groups(Settings.unknown());
-        SubscriptionGroupConfig model = current.all().getOrDefault(name, initial);
-        List<SubscriptionGroupConfig> stored = new ArrayList<>();
-        for (String address : current.masters()) {
-            SubscriptionGroupConfig desired =
-                    change.apply(current.at(address).getOrDefault(name, model));
-            new GroupTopics(admin, address).put(desired);
-            stored.add(desired);
-        }
-        return stored;
+        GroupCalls groups = admin.brokerGroups();
+        Map<String, Optional<SubscriptionGroupConfig>> current =
+                groups.awaitAll(each -> find(name, each)).complete();
+        SubscriptionGroupConfig model =
+                current.values().stream()
+                        .filter(Optional::isPresent)
+                        .map(Optional::get)
+                        .findFirst()
+                        .orElse(initial);
+        Map<String, SubscriptionGroupConfig> desired = new TreeMap<>();
+        current.forEach((each, now) -> desired.put(each, change.apply(now.orElse(model))));
+        groups.change(desired.keySet(), each -> each.put(desired.getOrDefault(each.name(), model)));
+        return new ArrayList<>(desired.values());
+    }
+
+    /** Lists all consumer groups, because a request for one would create it with the defaults. */
+    private Optional<SubscriptionGroupConfig> find(String group, GroupTopics brokerGroup) {
+        return admin.invoke(
+                brokerGroup.master(),
+                request(RequestCode.GET_ALL_SUBSCRIPTIONGROUP_CONFIG),
+                response ->
+                        Optional.ofNullable(
+                                SubscriptionGroupConfig.decodeTable(response.bodyBytes())
+                                        .get(group)));
     }
 
     void delete(String group) {
-        for (String address : admin.masters()) {
-            admin.update(
-                    address,
-                    request(RequestCode.DELETE_SUBSCRIPTIONGROUP)
-                            .add("groupName", group)
-                            .add("cleanOffset", true));
-        }
+        GroupCalls groups = admin.brokerGroups();
+        groups.change(
+                groups.requireAll().keySet(),
+                each ->
+                        admin.update(
+                                each.master(),
+                                request(RequestCode.DELETE_SUBSCRIPTIONGROUP)
+                                        .add("groupName", group)
+                                        .add("cleanOffset", true)));
     }
 
     Map<MessageQueue, ConsumeOffset> progress(String group) {
@@ -74,67 +94,69 @@ final class ConsumerGroupAdmin {
 
     Set<String> ofTopic(String topic) {
         Set<String> groups = new TreeSet<>();
-        for (String address : admin.masters()) {
-            groups.addAll(
-                    orIfAbsent(
-                            () ->
-                                    admin.invoke(
-                                            address,
-                                            request(RequestCode.QUERY_TOPIC_CONSUME_BY_WHO)
-                                                    .add("topic", topic),
-                                            response -> NameList.groups(response.bodyBytes())),
-                            new ArrayList<>()));
-        }
+        queryAll(RequestCode.QUERY_TOPIC_CONSUME_BY_WHO, "topic", topic, NameList::groups)
+                .forEach(groups::addAll);
         return groups;
     }
 
     Collection<ClientConnection> members(String group) {
         Map<String, ClientConnection> members = new LinkedHashMap<>();
-        for (String address : admin.masters()) {
-            List<ClientConnection> connections =
-                    orIfAbsent(
-                            () ->
-                                    admin.invoke(
-                                            address,
-                                            request(RequestCode.GET_CONSUMER_CONNECTION_LIST)
-                                                    .add("consumerGroup", group),
-                                            response ->
-                                                    ClientConnection.decode(response.bodyBytes())),
-                            new ArrayList<>());
+        for (List<ClientConnection> connections :
+                queryAll(
+                        RequestCode.GET_CONSUMER_CONNECTION_LIST,
+                        GROUP,
+                        group,
+                        ClientConnection::decode)) {
             connections.forEach(member -> members.putIfAbsent(member.clientId(), member));
         }
         return members.values();
     }
 
     Map<MessageQueue, Long> resetOffsets(String group, String topic, long epochMs) {
-        if (!members(group).isEmpty()) {
+        if (!admin.requiringAllGroups().members(group).isEmpty()) {
             throw new WaystationException(
                     Failure.REFUSED, "members of " + group + " are connected: stop them first");
         }
         Puller puller = new Puller(core, ProducerOptions.checkedGroup(group));
         Map<MessageQueue, Long> offsets = new LinkedHashMap<>();
+        Set<String> hosts = new TreeSet<>();
         for (MessageQueue queue : puller.queues(topic)) {
-            long offset = epochMs < 0 ? puller.maxOffset(queue) : puller.offsetAt(queue, epochMs);
-            puller.reset(queue, offset);
-            offsets.put(queue, offset);
+            offsets.put(
+                    queue, epochMs < 0 ? puller.maxOffset(queue) : puller.offsetAt(queue, epochMs));
+            hosts.add(queue.brokerName());
         }
+        admin.brokerGroups().change(hosts, host -> reset(puller, offsets, host.name()));
         return offsets;
     }
 
-    private List<ConsumeStats> consumeStats(String group) {
-        ConsumeStats emptyStats = new ConsumeStats(0, 0, Collections.emptyMap());
-        List<ConsumeStats> all = new ArrayList<>();
-        for (String address : admin.masters()) {
-            all.add(
-                    orIfAbsent(
-                            () ->
-                                    admin.invoke(
-                                            address,
-                                            request(RequestCode.GET_CONSUME_STATS)
-                                                    .add("consumerGroup", group),
-                                            response -> ConsumeStats.decode(response.bodyBytes())),
-                            emptyStats));
+    private static void reset(Puller puller, Map<MessageQueue, Long> offsets, String brokerGroup) {
+        for (Map.Entry<MessageQueue, Long> offset : offsets.entrySet()) {
+            if (offset.getKey().brokerName().equals(brokerGroup)) {
+                puller.reset(offset.getKey(), offset.getValue());
+            }
         }
-        return all;
+    }
+
+    private List<ConsumeStats> consumeStats(String group) {
+        return queryAll(RequestCode.GET_CONSUME_STATS, GROUP, group, ConsumeStats::decode);
+    }
+
+    /** Returns the responses of the broker groups that know the name. */
+    private <T> List<T> queryAll(int code, String field, String name, Function<byte[], T> decoder) {
+        Function<GroupTopics, Optional<T>> query =
+                each ->
+                        orIfAbsent(
+                                () ->
+                                        admin.invoke(
+                                                each.master(),
+                                                request(code).add(field, name),
+                                                response ->
+                                                        Optional.of(
+                                                                decoder.apply(
+                                                                        response.bodyBytes()))),
+                                Optional.empty());
+        List<T> responses = new ArrayList<>();
+        admin.brokerGroups().query(query).values().forEach(each -> each.ifPresent(responses::add));
+        return responses;
     }
 }

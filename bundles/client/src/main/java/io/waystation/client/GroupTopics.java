@@ -11,6 +11,7 @@ import io.waystation.wire.body.TextTable;
 import io.waystation.wire.body.TopicConfig;
 import io.waystation.wire.body.TopicOffset;
 import io.waystation.wire.body.TopicStatsTable;
+import io.waystation.wire.message.Names;
 
 import java.util.Collections;
 import java.util.Map;
@@ -26,15 +27,36 @@ import java.util.TreeMap;
 public final class GroupTopics {
 
     private final Admin admin;
+    private final String name;
     private final String master;
 
-    GroupTopics(Admin admin, String master) {
+    GroupTopics(Admin admin, String name, String master) {
         this.admin = admin;
+        this.name = name;
         this.master = master;
     }
 
-    String master() {
+    /** Returns the name of the broker group. */
+    public String name() {
+        return name;
+    }
+
+    /** Returns the address of the master, as {@code host:port}. */
+    public String master() {
         return master;
+    }
+
+    /** Checks with a small request that the master responds, and returns this object. */
+    public GroupTopics responding() {
+        try {
+            Optional<TopicConfig> unused = find(Names.TRACE_TOPIC);
+        } catch (WaystationException e) {
+            // A refusal is a response too.
+            if (e.failure() != Failure.REFUSED) {
+                throw e;
+            }
+        }
+        return this;
     }
 
     /** Returns the settings of all topics on this broker group, by name. */
@@ -58,7 +80,7 @@ public final class GroupTopics {
 
     /** Creates or updates a topic on this broker group only, like {@link Admin#putTopic}. */
     public void put(TopicConfig topic) {
-        admin.putTopicAt(topic, Collections.singleton(master));
+        admin.update(master, TopicAdmin.putRequest(topic, Collections.emptyMap()));
     }
 
     /**
@@ -98,13 +120,13 @@ public final class GroupTopics {
     /**
      * Returns the settings of a consumer group, or empty if it does not exist on this broker group.
      */
-    public Optional<SubscriptionGroupConfig> consumerGroup(String name) {
+    public Optional<SubscriptionGroupConfig> consumerGroup(String consumerGroup) {
         return Admin.orIfAbsent(
                 () ->
                         admin.invoke(
                                 master,
                                 Admin.request(RequestCode.GET_SUBSCRIPTIONGROUP_CONFIG)
-                                        .add("group", name),
+                                        .add("group", consumerGroup),
                                 response ->
                                         Optional.of(
                                                 SubscriptionGroupConfig.decode(

@@ -80,7 +80,8 @@ final class NameServers {
     }
 
     private ClusterInfo adopt(ClusterInfo cluster) {
-        return new ClusterInfo(published.adopt(cluster.brokers().values()));
+        return new ClusterInfo(
+                published.adopt(cluster.brokers().values()), cluster.withoutMasterMs());
     }
 
     /** Fetches the broker groups and their addresses. */
@@ -159,7 +160,7 @@ final class NameServers {
     /**
      * Returns whether a failure is specific to one server, so that another server might succeed.
      */
-    private static boolean isServerFailure(Failure failure) {
+    static boolean isServerFailure(Failure failure) {
         return failure == Failure.UNAVAILABLE
                 || failure == Failure.UNCERTAIN
                 || failure == Failure.OVERLOADED;

@@ -3,7 +3,6 @@ package io.waystation.client;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Set;
 
 /**
  * A versioned snapshot of the settings of all topics or consumer groups, which can be refreshed
@@ -54,10 +53,6 @@ public final class Settings<T> {
      */
     public Map<String, T> at(String master) {
         return Collections.unmodifiableMap(of(master).entries);
-    }
-
-    Set<String> masters() {
-        return byMaster.keySet();
     }
 
     Table<T> of(String master) {

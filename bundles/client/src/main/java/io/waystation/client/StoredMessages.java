@@ -12,8 +12,12 @@ import io.waystation.wire.message.OffsetMessageId;
 import io.waystation.wire.message.StoredMessage;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiFunction;
 
 /** Looks up and republishes stored messages for {@link Admin}. Thread-safe. */
 final class StoredMessages {
@@ -22,8 +26,10 @@ final class StoredMessages {
 
     private final Admin admin;
     private final ClientCore core;
+    private final TopicAdmin topics;
 
-    StoredMessages(Admin admin, ClientCore core) {
+    StoredMessages(Admin admin, ClientCore core, TopicAdmin topics) {
+        this.topics = topics;
         this.admin = admin;
         this.core = core;
     }
@@ -35,18 +41,39 @@ final class StoredMessages {
         } catch (RuntimeException e) {
             throw new IllegalArgumentException("not a broker's message id: " + brokerMessageId, e);
         }
-        WaystationException last = null;
-        for (String address : admin.masters()) {
-            try {
-                return admin.invoke(
-                        address,
-                        request(RequestCode.VIEW_MESSAGE_BY_ID).add("offset", id.physicalOffset()),
-                        response -> selectById(messages(response), brokerMessageId));
-            } catch (WaystationException e) {
-                last = e;
+        List<WaystationException> refusals = new ArrayList<>();
+        GroupCalls groups = admin.brokerGroups();
+        GroupOutcomes<Optional<ReceivedMessage>> found =
+                groups.callAll(group -> view(group, id, brokerMessageId, refusals));
+        for (Optional<ReceivedMessage> message : found.responses().values()) {
+            if (message.isPresent()) {
+                return message.get();
             }
         }
-        throw last == null ? notFound(brokerMessageId) : last;
+        groups.confirmAbsent(brokerMessageId);
+        found.complete();
+        throw refusals.isEmpty() ? notFound(brokerMessageId) : refusals.get(refusals.size() - 1);
+    }
+
+    /** A broker has no uniform response for a position at which it has no message. */
+    private Optional<ReceivedMessage> view(
+            GroupTopics group,
+            OffsetMessageId id,
+            String text,
+            List<WaystationException> refusals) {
+        try {
+            return admin.invoke(
+                    group.master(),
+                    request(RequestCode.VIEW_MESSAGE_BY_ID).add("offset", id.physicalOffset()),
+                    response -> Optional.of(selectById(messages(response), text)));
+        } catch (WaystationException e) {
+            if (e.responseCode() == WaystationException.NO_RESPONSE
+                    && NameServers.isServerFailure(e.failure())) {
+                throw e;
+            }
+            refusals.add(e);
+            return Optional.empty();
+        }
     }
 
     /**
@@ -112,15 +139,24 @@ final class StoredMessages {
     private List<ReceivedMessage> query(
             String topic, String key, int max, boolean unique, boolean withHalf) {
         List<ReceivedMessage> found = new ArrayList<>();
-        Map<String, String> masters = admin.await(core.routes().refresh(topic)).masters();
-        for (Map.Entry<String, String> master : masters.entrySet()) {
-            RemotingCommand request =
-                    GroupMessages.query(topic, key, max, Long.MAX_VALUE)
-                            .add("_UNIQUE_KEY_QUERY", unique)
-                            .addIfPresent(WaystationRequestCode.HALF_FIELD, withHalf ? "1" : null);
-            found.addAll(
-                    new GroupMessages(admin, master.getKey(), master.getValue()).find(request));
-        }
+        BiFunction<String, String, List<ReceivedMessage>> search =
+                (group, master) ->
+                        new GroupMessages(admin, group, master)
+                                .find(
+                                        GroupMessages.query(topic, key, max, Long.MAX_VALUE)
+                                                .add("_UNIQUE_KEY_QUERY", unique)
+                                                .addIfPresent(
+                                                        WaystationRequestCode.HALF_FIELD,
+                                                        withHalf ? "1" : null));
+        // A broker searches its index even for a topic that it does not have.
+        Set<String> hosts = topics.routedGroups(topic);
+        topics.queryHosts(
+                        topic,
+                        (group, master) ->
+                                hosts.contains(group)
+                                        ? search.apply(group, master)
+                                        : Collections.<ReceivedMessage>emptyList())
+                .forEach(found::addAll);
         // The broker's index matches by hash, so collisions must be filtered out.
         found.removeIf(message -> !(unique ? message.id().equals(key) : message.hasKey(key)));
         return found;

@@ -13,17 +13,23 @@ import io.waystation.wire.body.TopicOffset;
 import io.waystation.wire.body.TopicStatsTable;
 import io.waystation.wire.message.Names;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /** Changes and measures topics for {@link Admin}. Thread-safe. */
@@ -36,78 +42,113 @@ final class TopicAdmin {
         this.core = core;
     }
 
-    void put(TopicConfig topic) {
-        checkName(topic);
-        boolean isStored = false;
-        for (String address : admin.masters()) {
-            isStored |= putUnlessWeaker(address, putRequest(topic));
-        }
-        if (!isStored) {
-            throw onlyWeakerGroups();
-        }
-    }
-
-    private boolean putUnlessWeaker(String address, RemotingCommand request) {
-        return admin.invoke(
-                address,
-                request.add(WaystationRequestCode.UNLESS_WEAKER_FIELD, true),
-                response -> !response.has(WaystationRequestCode.SKIPPED_FIELD));
-    }
-
-    private static WaystationException onlyWeakerGroups() {
-        return new WaystationException(
-                Failure.UNAVAILABLE,
-                "only weaker broker groups have a master now; try again, or name the groups");
-    }
-
     List<TopicConfig> change(String topic, UnaryOperator<TopicConfig> change) {
-        List<TopicConfig> stored = new ArrayList<>();
-        for (Map.Entry<String, TopicConfig> host : find(topic, admin.masters()).entrySet()) {
-            TopicConfig desired = change.apply(host.getValue());
-            admin.update(host.getKey(), putRequest(desired, host.getValue().attributes()));
-            stored.add(desired);
-        }
-        return stored;
+        Map<String, TopicConfig> current =
+                hosts(admin.brokerGroups().awaitAll(group -> find(topic, group)).complete());
+        return store(
+                current.keySet(),
+                current,
+                group -> change.apply(Objects.requireNonNull(current.get(group))),
+                false);
     }
 
     List<TopicConfig> createOrChange(
-            TopicConfig initial, Set<String> brokerGroups, UnaryOperator<TopicConfig> change) {
+            TopicConfig initial, Set<String> named, UnaryOperator<TopicConfig> change) {
         checkName(initial);
-        Set<String> masters = admin.masters();
-        List<String> targets = new ArrayList<>(brokerGroups.isEmpty() ? masters : new HashSet<>());
-        brokerGroups.forEach(group -> targets.add(admin.topicsOf(group).master()));
-        Map<String, TopicConfig> current = find(initial.topicName(), masters);
+        GroupCalls groups = admin.brokerGroups();
+        Function<GroupTopics, Optional<TopicConfig>> lookup = it -> find(initial.topicName(), it);
+        Map<String, Optional<TopicConfig>> found = new TreeMap<>();
+        if (named.isEmpty()) {
+            GroupOutcomes<Optional<TopicConfig>> all = groups.awaitAll(lookup);
+            found.putAll(
+                    concernsUnknown(all, initial, change) ? all.complete() : groups.known(all));
+        } else {
+            Map<String, Optional<TopicConfig>> targets = groups.await(named, lookup).complete();
+            found.putAll(groups.callAll(lookup).responses());
+            found.putAll(targets);
+        }
+        Map<String, TopicConfig> current = hosts(found);
         // A broker group that the topic is leaving has it read-only, and is no model for another.
         TopicConfig model =
                 current.values().stream()
                         .max(Comparator.comparing(each -> each.perm() & QueueData.PERM_WRITE))
                         .orElse(initial);
-        List<TopicConfig> stored = new ArrayList<>();
-        for (String address : targets) {
-            TopicConfig before = current.get(address);
-            TopicConfig desired = change.apply(before == null ? model : before);
-            RemotingCommand request =
-                    before == null ? putRequest(desired) : putRequest(desired, before.attributes());
-            if (!brokerGroups.isEmpty()) {
-                admin.update(address, request);
-            } else if (!putUnlessWeaker(address, request)) {
-                continue;
-            }
-            stored.add(desired);
-        }
+        List<TopicConfig> stored =
+                store(
+                        named.isEmpty() ? found.keySet() : new TreeSet<>(named),
+                        current,
+                        group -> change.apply(current.getOrDefault(group, model)),
+                        named.isEmpty());
         if (stored.isEmpty()) {
-            throw onlyWeakerGroups();
+            throw new WaystationException(
+                    Failure.UNAVAILABLE,
+                    "only weaker broker groups have a master now; try again, or name the groups");
         }
         return stored;
     }
 
-    /** Returns a topic's settings at those masters that have it, by address. */
-    private Map<String, TopicConfig> find(String topic, Collection<String> masters) {
-        Map<String, TopicConfig> found = new LinkedHashMap<>();
-        for (String address : masters) {
-            find(topic, new GroupTopics(admin, address)).ifPresent(it -> found.put(address, it));
+    /** Returns whether a request is more than a new topic, and so must reach the unknown groups. */
+    @SuppressWarnings("ReferenceEquality")
+    private boolean concernsUnknown(
+            GroupOutcomes<Optional<TopicConfig>> found,
+            TopicConfig initial,
+            UnaryOperator<TopicConfig> change) {
+        if (found.failures().isEmpty()) {
+            return false;
         }
-        return found;
+        Collection<TopicConfig> existing = hosts(found.responses()).values();
+        if (!existing.isEmpty()) {
+            return existing.stream().anyMatch(settings -> change.apply(settings) != settings);
+        }
+        // A name server remembers the topics of a group that is down, until it restarts.
+        return change.apply(initial).writeQueueNums() == 0
+                || admin.topics().contains(initial.topicName());
+    }
+
+    private static Map<String, TopicConfig> hosts(Map<String, Optional<TopicConfig>> found) {
+        Map<String, TopicConfig> hosts = new TreeMap<>();
+        found.forEach((group, topic) -> topic.ifPresent(settings -> hosts.put(group, settings)));
+        return hosts;
+    }
+
+    /** Returns the settings that were stored. */
+    private List<TopicConfig> store(
+            Set<String> targets,
+            Map<String, TopicConfig> current,
+            Function<String, TopicConfig> desired,
+            boolean avoidsWeaker) {
+        // An invalid change must fail before the first group has it.
+        Map<String, TopicConfig> planned = new TreeMap<>();
+        targets.forEach(group -> planned.put(group, desired.apply(group)));
+        List<TopicConfig> stored = new ArrayList<>();
+        admin.brokerGroups()
+                .change(
+                        targets,
+                        group -> {
+                            TopicConfig settings =
+                                    Objects.requireNonNull(planned.get(group.name()));
+                            if (put(group, settings, current.get(group.name()), avoidsWeaker)) {
+                                stored.add(settings);
+                            }
+                        });
+        return stored;
+    }
+
+    /** Returns false if a weaker group has declined a topic that it lacks. */
+    private boolean put(
+            GroupTopics group,
+            TopicConfig topic,
+            @Nullable TopicConfig before,
+            boolean avoidsWeaker) {
+        RemotingCommand request =
+                putRequest(topic, before == null ? Collections.emptyMap() : before.attributes())
+                        .addIfPresent(
+                                WaystationRequestCode.UNLESS_WEAKER_FIELD,
+                                avoidsWeaker ? "true" : null);
+        return admin.invoke(
+                group.master(),
+                request,
+                response -> !response.has(WaystationRequestCode.SKIPPED_FIELD));
     }
 
     private static Optional<TopicConfig> find(String topic, GroupTopics group) {
@@ -122,15 +163,9 @@ final class TopicAdmin {
         }
     }
 
-    void putAt(TopicConfig topic, Collection<String> addresses) {
-        checkName(topic);
-        addresses.forEach(address -> admin.update(address, putRequest(topic)));
-    }
-
     void delete(String topic) {
-        for (String address : admin.masters()) {
-            admin.update(address, request(RequestCode.DELETE_TOPIC_IN_BROKER).add("topic", topic));
-        }
+        GroupCalls groups = admin.brokerGroups();
+        groups.change(groups.requireAll().keySet(), group -> group.delete(topic));
         core.routes().forget(topic);
         try {
             admin.await(
@@ -160,20 +195,75 @@ final class TopicAdmin {
     }
 
     private List<TopicStatsTable> topicTables(String topic) {
-        List<TopicStatsTable> tables = new ArrayList<>();
-        // Bypass the route cache. Otherwise every topic that a monitoring tool polls would be
-        // cached and refreshed periodically.
-        for (String address :
-                TopicRoute.of(topic, admin.await(core.nameServers().route(topic)))
-                        .masters()
-                        .values()) {
-            tables.add(
-                    admin.invoke(
-                            address,
-                            request(RequestCode.GET_TOPIC_STATS_INFO).add("topic", topic),
-                            response -> TopicStatsTable.decode(response.bodyBytes())));
+        return queryHosts(
+                topic,
+                (group, master) ->
+                        admin.invoke(
+                                master,
+                                request(RequestCode.GET_TOPIC_STATS_INFO).add("topic", topic),
+                                response -> TopicStatsTable.decode(response.bodyBytes())));
+    }
+
+    /**
+     * Sends a query about a topic to every broker group, and returns the responses of those that
+     * have the topic.
+     *
+     * @param request takes the name of a broker group and the address of its master
+     * @throws WaystationException ({@code NOT_FOUND}) if no group has the topic
+     */
+    <R> List<R> queryHosts(String topic, BiFunction<String, String, R> request) {
+        Map<String, Optional<R>> responses =
+                new TreeMap<>(
+                        admin.brokerGroups()
+                                .query(group -> ifHost(request, group.name(), group.master())));
+        if (!core.options().isOwnBrokersOnly()) {
+            // During a migration, a route can also lead to RocketMQ's brokers.
+            Map<String, String> routed =
+                    Admin.orIfAbsent(() -> routedMasters(topic), new TreeMap<>());
+            Set<String> own = admin.brokerGroups().routes().keySet();
+            routed.forEach(
+                    (group, master) -> {
+                        if (!own.contains(group)) {
+                            responses.put(group, ifHost(request, group, master));
+                        }
+                    });
         }
-        return tables;
+        List<R> found = new ArrayList<>();
+        responses.values().forEach(response -> response.ifPresent(found::add));
+        if (found.isEmpty()) {
+            throw absent(topic);
+        }
+        return found;
+    }
+
+    private static <R> Optional<R> ifHost(
+            BiFunction<String, String, R> request, String group, String master) {
+        return Admin.orIfAbsent(() -> Optional.of(request.apply(group, master)), Optional.empty());
+    }
+
+    /** Returns the groups in a topic's route, and fails like {@link #absent} if it has none. */
+    Set<String> routedGroups(String topic) {
+        Set<String> groups = Admin.orIfAbsent(() -> routedMasters(topic).keySet(), new TreeSet<>());
+        if (groups.isEmpty()) {
+            throw absent(topic);
+        }
+        return groups;
+    }
+
+    /** Bypasses the route cache, which would refresh every topic that a monitoring tool polls. */
+    private Map<String, String> routedMasters(String topic) {
+        return TopicRoute.of(topic, admin.await(core.nameServers().route(topic))).masters();
+    }
+
+    /** Returns the error for a topic that no master has, or throws a more specific one. */
+    WaystationException absent(String topic) {
+        admin.brokerGroups().confirmAbsent(topic);
+        Map<String, String> unusedIfRouted = routedMasters(topic);
+        return new WaystationException(
+                Failure.NOT_FOUND,
+                ResponseCode.TOPIC_NOT_EXIST,
+                "no broker has topic " + topic,
+                null);
     }
 
     private static void checkName(TopicConfig topic) {
@@ -183,12 +273,9 @@ final class TopicAdmin {
         }
     }
 
-    private static RemotingCommand putRequest(TopicConfig topic) {
-        return putRequest(topic, Collections.emptyMap());
-    }
-
     /** Omits the attributes that are already stored, because RocketMQ refuses to set some again. */
-    private static RemotingCommand putRequest(TopicConfig topic, Map<String, String> stored) {
+    static RemotingCommand putRequest(TopicConfig topic, Map<String, String> stored) {
+        checkName(topic);
         StringJoiner attributes = new StringJoiner(",");
         for (Map.Entry<String, String> attribute : topic.attributes().entrySet()) {
             if (!attribute.getValue().equals(stored.get(attribute.getKey()))) {

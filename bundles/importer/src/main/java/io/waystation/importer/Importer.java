@@ -67,8 +67,8 @@ public record Importer(ImportPlan plan, Class<? extends RuntimeException> refusa
         if (plan.items(Topic.class).isEmpty() && plan.items(Group.class).isEmpty()) {
             return;
         }
-        Map<String, TopicConfig> topics = admin.topicSettings();
-        Map<String, SubscriptionGroupConfig> groups = admin.groups();
+        Map<String, TopicConfig> topics = admin.requiringAllGroups().topicSettings();
+        Map<String, SubscriptionGroupConfig> groups = admin.requiringAllGroups().groups();
         for (Topic topic : plan.items(Topic.class)) {
             TopicConfig existing = topics.get(topic.name());
             create(

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -26,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** A running name server, which listens on its port until it is closed. Thread-safe. */
@@ -223,6 +225,11 @@ final class NameServer implements AutoCloseable {
      */
     void withhold(Predicate<GroupName> isDraining) {
         table.withhold(isDraining);
+    }
+
+    /** Sets the source of the topology's groups, which are reported even while they are down. */
+    void expect(Supplier<Set<GroupName>> groups) {
+        table.expect(groups);
     }
 
     /** See {@link BrokerFailureDetector#tolerateSilence}. */

@@ -123,6 +123,7 @@ public final class NameServerComponent {
         server.tolerateSilence(transport::failureDetectionMs);
         tls = transport.tls();
         tls.reportRoutes(server::encryption);
+        server.expect(() -> topology.current().groups().keySet());
         server.withhold(group -> topology.current().isDraining(group));
         int port =
                 settings.nameserver_advertisedPort() == 0

@@ -185,7 +185,14 @@ final class RouteResponses {
 
     /** Returns an encoded {@code ClusterInfo} of the live groups. */
     byte[] clusters() {
-        return new ClusterInfo(liveGroups().stream().map(this::broker).toList()).encode();
+        Map<GroupName, GroupRoute> groups = table.groups();
+        return new ClusterInfo(
+                        groups.values().stream()
+                                .filter(GroupRoute::isLive)
+                                .map(this::broker)
+                                .toList(),
+                        listsNodes ? table.withoutMasterMs(groups) : Map.of())
+                .encode();
     }
 
     /** Returns an encoded {@code TopicList} of all topics. */

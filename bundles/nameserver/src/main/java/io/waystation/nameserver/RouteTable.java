@@ -24,6 +24,8 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * The in-memory routes of this node's name server. They are not persisted, because brokers publish
@@ -50,6 +52,7 @@ final class RouteTable implements RouteRegistry {
     private volatile RouteOverlay overlay = RouteOverlay.NONE;
     private volatile Set<String> localFirst = Set.of();
     private volatile Predicate<GroupName> withheld = _ -> false;
+    private volatile Supplier<Set<GroupName>> expected = Set::of;
 
     /** The cached result of {@link #automaticTopics}, or null if it must be recomputed. */
     private volatile @Nullable Map<String, TopicRoute> automatic;
@@ -216,6 +219,27 @@ final class RouteTable implements RouteRegistry {
 
     void withhold(Predicate<GroupName> groups) {
         withheld = groups;
+    }
+
+    void expect(Supplier<Set<GroupName>> groups) {
+        expected = groups;
+    }
+
+    /**
+     * Returns for how long each live or expected group has been without a master.
+     *
+     * @param known a result of {@link #groups}
+     */
+    Map<String, Long> withoutMasterMs(Map<GroupName, GroupRoute> known) {
+        Set<GroupName> vacant = new HashSet<>(expected.get());
+        for (GroupRoute group : known.values()) {
+            if (group.hasMaster()) {
+                vacant.remove(group.group());
+            } else if (group.isLive()) {
+                vacant.add(group.group());
+            }
+        }
+        return vacant.stream().collect(Collectors.toMap(GroupName::value, vacancies::durationMs));
     }
 
     void setOverlay(RouteOverlay next) {

@@ -18,12 +18,21 @@ final class Vacancies {
     static final long STAND_IN_NS = TimeUnit.SECONDS.toNanos(15);
 
     private final LongSupplier clockNs;
+    private final long startNs;
     private final Map<GroupName, Vacancy> latest = new ConcurrentHashMap<>();
 
     private record Vacancy(BrokerRoute former, long sinceNs) {}
 
     Vacancies(LongSupplier clockNs) {
         this.clockNs = clockNs;
+        startNs = clockNs.getAsLong();
+    }
+
+    /** Returns for how long this name server has known no master of a group that has none. */
+    long durationMs(GroupName group) {
+        Vacancy vacancy = latest.get(group);
+        return TimeUnit.NANOSECONDS.toMillis(
+                clockNs.getAsLong() - (vacancy == null ? startNs : vacancy.sinceNs));
     }
 
     /** Records a change of a group. Call it before readers can see the change. */

@@ -43,6 +43,17 @@ final class BrokerGroupDownConsoleTest {
             browser.go("/topics/details?name=invoices");
             browser.seeText("#problem", "may be in a broker group that has no master: lonely");
             browser.picture("topic-without-master");
+
+            browser.go("/topics/details?name=receipts");
+            browser.seeText("#subscribers", "Unknown, because a part of the cluster");
+            browser.seeText(".view", "≥ 0");
+            browser.picture("topic-beside-a-group-without-master");
+
+            cluster.nodes().kill("n2");
+            browser.go("/broker-groups");
+            browser.seeText(".view", "Unknown, because a part of the cluster");
+            assertFalse(browser.sees(".view", "No entries"));
+            browser.picture("broker-groups-without-a-quorum");
         }
     }
 }

@@ -12,6 +12,8 @@ import io.waystation.wire.net.IoThreads;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.Set;
+import java.util.function.Supplier;
 
 /** A name server on a loopback port, for tests in other packages. */
 public final class LocalNameServer implements AutoCloseable {
@@ -36,6 +38,11 @@ public final class LocalNameServer implements AutoCloseable {
                         new KvConfig(),
                         new PortSecurity(tls, access),
                         RouteOverlay.NONE);
+    }
+
+    /** Sets the source of the topology's broker groups. */
+    public void expect(Supplier<Set<GroupName>> groups) {
+        server.expect(groups);
     }
 
     public RouteRegistry registry() {

@@ -20,8 +20,11 @@ import com.vaadin.flow.router.HasDynamicTitle;
 
 import io.waystation.management.Action;
 import io.waystation.management.ManagementException;
+import io.waystation.management.core.connect.Omissions;
 import io.waystation.management.service.Operator;
 
+import java.util.EnumSet;
+import java.util.List;
 import java.util.function.Consumer;
 
 /** The base of all pages: a title, a bar of actions, a row filter and error reporting. */
@@ -39,6 +42,7 @@ public abstract class ConsoleView extends VerticalLayout
     private final String titleKey;
     private final HorizontalLayout bar = new HorizontalLayout();
     private final H2 title = new H2();
+    private final EnumSet<Unknown> unknown = EnumSet.noneOf(Unknown.class);
     private TextField filter = new RowFilter("filter", this);
 
     public ConsoleView(String titleKey) {
@@ -136,8 +140,41 @@ public abstract class ConsoleView extends VerticalLayout
                 });
     }
 
-    /** Runs an operation; if it fails, calls the handler and returns false. */
+    /**
+     * Runs an operation, and names the broker groups that it has omitted. If it fails, calls the
+     * handler and returns false.
+     */
     public final boolean attempt(Runnable work, Consumer<ManagementException> onError) {
+        return handleErrors(() -> showOmitted(Omissions.during(work)), onError);
+    }
+
+    private void showOmitted(List<String> groups) {
+        if (!groups.isEmpty()) {
+            notification(getTranslation("liveness.omitted", String.join(", ", groups)))
+                    .addThemeName("warning");
+        }
+    }
+
+    /** Reloads the view's data, and shows an error notification if that fails. */
+    final void attemptRefresh() {
+        boolean isLoaded = handleErrors(this::refresh, e -> showError(ErrorMessages.text(this, e)));
+        setUnknown(Unknown.FAILED_REFRESH, !isLoaded);
+    }
+
+    /** Why a page's tables may lack rows. */
+    public enum Unknown {
+        FAILED_REFRESH,
+        BROKER_GROUP
+    }
+
+    /** Makes the page's empty tables say that their content is unknown, while a cause holds. */
+    public final void setUnknown(Unknown cause, boolean holds) {
+        if (holds ? unknown.add(cause) : unknown.remove(cause)) {
+            RowFilter.grids(this).forEach(grid -> grid.setUnknown(!unknown.isEmpty()));
+        }
+    }
+
+    private boolean handleErrors(Runnable work, Consumer<ManagementException> onError) {
         try {
             work.run();
             return true;
@@ -191,8 +228,11 @@ public abstract class ConsoleView extends VerticalLayout
 
     private static Runnable outcome(Runnable work, Runnable then) {
         try {
-            work.run();
-            return then;
+            List<String> omitted = Omissions.during(work);
+            return () -> {
+                omitted.forEach(Omissions::add);
+                then.run();
+            };
         } catch (ManagementException e) {
             return () -> {
                 throw e;
@@ -247,7 +287,7 @@ public abstract class ConsoleView extends VerticalLayout
                 .getSingleParameter(Links.FILTER)
                 .ifPresent(this::reveal);
         if (CurrentUser.operatorOrNull() != null) {
-            attempt(this::refresh);
+            attemptRefresh();
         }
     }
 

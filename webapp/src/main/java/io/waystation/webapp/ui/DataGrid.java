@@ -13,6 +13,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
@@ -29,6 +30,7 @@ public class DataGrid<T> extends Grid<T> {
     private final transient List<ValueProvider<T, ?>> searched = new ArrayList<>();
     private transient List<String> words = List.of();
     private String emptyKey = "grid.empty";
+    private boolean isUnknown;
 
     public DataGrid() {
         this(new ListDataProvider<>(List.of()));
@@ -66,6 +68,17 @@ public class DataGrid<T> extends Grid<T> {
 
     public final Column<T> number(String headerKey, ValueProvider<T, Long> value) {
         return quantity(headerKey, value, Formats::number);
+    }
+
+    /** Adds a column of totals, each of which is a lower bound unless it is complete. */
+    public final Column<T> total(
+            String headerKey, ValueProvider<T, Long> value, Predicate<T> isComplete) {
+        return titled(
+                        super.addColumn(
+                                row -> Formats.total(value.apply(row), isComplete.test(row))),
+                        headerKey)
+                .setComparator(value)
+                .setTextAlign(ColumnTextAlign.END);
     }
 
     /** Adds a right-aligned column that sorts by value, not by the formatted text. */
@@ -122,6 +135,14 @@ public class DataGrid<T> extends Grid<T> {
         applyFilter();
     }
 
+    /**
+     * Sets whether the grid may lack rows, so that having none does not mean that there are none.
+     */
+    final void setUnknown(boolean mayLackRows) {
+        isUnknown = mayLackRows;
+        applyFilter();
+    }
+
     /** Shows only the rows that contain every word of the text, ignoring case. */
     final void filter(String text) {
         words =
@@ -133,7 +154,8 @@ public class DataGrid<T> extends Grid<T> {
 
     private void applyFilter() {
         getListDataView().setFilter(this::matches);
-        setEmptyStateText(getTranslation(words.isEmpty() ? emptyKey : "grid.noMatch"));
+        String key = words.isEmpty() ? emptyKey : "grid.noMatch";
+        setEmptyStateText(getTranslation(isUnknown ? "grid.unknown" : key));
     }
 
     private boolean matches(T row) {

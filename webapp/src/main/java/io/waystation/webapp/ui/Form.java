@@ -131,7 +131,7 @@ public final class Form {
         }
         if (validate() && view.attempt(work, this::showError)) {
             dialog.close();
-            view.attempt(view::refresh);
+            view.attemptRefresh();
         }
     }
 

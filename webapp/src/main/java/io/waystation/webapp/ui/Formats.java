@@ -105,4 +105,9 @@ public final class Formats {
     public static String orNone(String text) {
         return text.isEmpty() ? NONE : text;
     }
+
+    /** Formats a total like {@link #number}, and marks it if it is only a lower bound. */
+    public static String total(long value, boolean isComplete) {
+        return (isComplete || value < 0 ? "" : "≥ ") + number(value);
+    }
 }

@@ -49,6 +49,7 @@ public abstract class LiveView<T> extends ConsoleView {
         hasFailed = false;
         getElement().removeAttribute("data-failed");
         show(data);
+        setUnknown(Unknown.FAILED_REFRESH, hasFailed);
         if (!hasFailed) {
             // The browser measures the age of the data from each change of this attribute.
             getElement().setAttribute("data-refreshes", Long.toString(++refreshes));
@@ -67,6 +68,7 @@ public abstract class LiveView<T> extends ConsoleView {
     /** Shows an error, and greys out the data until the next successful refresh. */
     protected final void showFailure(ManagementException e) {
         hasFailed = true;
+        setUnknown(Unknown.FAILED_REFRESH, true);
         getElement().setAttribute("data-failed", true);
         showProblem(e);
     }

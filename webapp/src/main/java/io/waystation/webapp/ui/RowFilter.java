@@ -35,7 +35,7 @@ public final class RowFilter extends TextField {
         return grids(scope).findAny().isPresent();
     }
 
-    private static Stream<DataGrid<?>> grids(Component parent) {
+    static Stream<DataGrid<?>> grids(Component parent) {
         if (parent instanceof TabSheet tabs) {
             // Visit each tab explicitly, because its content is not a child component until the tab
             // is shown.

@@ -1,7 +1,9 @@
 package io.waystation.launcher.cli;
 
 import io.waystation.apiclient.LocalTrust;
+import io.waystation.client.Admin;
 import io.waystation.client.ClientOptions;
+import io.waystation.client.UnknownGroups;
 import io.waystation.client.Waystation;
 import io.waystation.client.WaystationException;
 import io.waystation.launcher.config.Settings;
@@ -96,6 +98,8 @@ public abstract class ClusterCommand implements Callable<Integer> {
     @Option(names = "--json", description = "Prints JSON instead of a table.")
     private boolean json;
 
+    private final UnknownGroups unknownGroups = new UnknownGroups();
+
     @Spec private @Nullable CommandSpec spec;
 
     /** Runs the command with a connected client. */
@@ -106,13 +110,27 @@ public abstract class ClusterCommand implements Callable<Integer> {
         Logging.mute();
         try (Waystation client = Waystation.connect(options())) {
             run(client);
-            return ExitCode.OK;
+            if (unknownGroups.isEmpty()) {
+                return ExitCode.OK;
+            }
+            warn(Commands.omission(unknownGroups.names()));
+            return printsFigures() ? ExitCode.FAILED : ExitCode.OK;
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec().commandLine(), String.valueOf(e.getMessage()));
         } catch (WaystationException e) {
             warnOfNodeProblem(e);
             throw e;
         }
+    }
+
+    /** Returns the administration. The command ends by naming the broker groups that it omitted. */
+    protected final Admin admin(Waystation client) {
+        return client.admin().reportingTo(unknownGroups);
+    }
+
+    /** Returns whether scripts add the output up, so that the command fails if that is partial. */
+    protected boolean printsFigures() {
+        return false;
     }
 
     /**

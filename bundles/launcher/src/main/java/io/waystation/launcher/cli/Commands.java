@@ -1,6 +1,7 @@
 package io.waystation.launcher.cli;
 
 import java.time.Duration;
+import java.util.List;
 
 /** Constants shared by the commands. */
 public final class Commands {
@@ -15,4 +16,10 @@ public final class Commands {
     public static final Duration LAUNCH_TIMEOUT = Duration.ofSeconds(15);
 
     private Commands() {}
+
+    /** Returns the warning for a result that omits broker groups. */
+    static String omission(List<String> groups) {
+        return "the result omits these broker groups, which have no master or do not respond: "
+                + String.join(", ", groups);
+    }
 }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.waystation.apiclient.ApiClient;
 import io.waystation.launcher.home.ExitCode;
 import io.waystation.launcher.home.Logging;
+import io.waystation.launcher.text.ControlCharacters;
 import io.waystation.launcher.text.Terminal;
 
 import org.jspecify.annotations.Nullable;
@@ -64,6 +65,11 @@ public abstract class ConsoleCommand implements Callable<Integer> {
         Logging.mute();
         try (ApiClient client = connect()) {
             run(client);
+            if (!client.unknownBrokerGroups().isEmpty()) {
+                String omission = Commands.omission(client.unknownBrokerGroups());
+                err().println("waystation: warning: " + ControlCharacters.escape(omission));
+                err().flush();
+            }
         }
         return ExitCode.OK;
     }

@@ -6,6 +6,7 @@ import io.waystation.spi.text.Text;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,6 +14,8 @@ import java.util.stream.Stream;
 
 /** The destination to which the API writes the HTTP response for one request. */
 public interface ApiResponse {
+    /** The header that lists the broker groups which a response omits, separated by commas. */
+    String UNKNOWN_GROUPS_HEADER = "X-Unknown-Broker-Groups";
 
     /**
      * Starts the response and returns the stream for its body. A second call discards the response
@@ -21,6 +24,18 @@ public interface ApiResponse {
      * @throws IOException if a part of the earlier response has already been sent
      */
     OutputStream begin(int status, Map<String, String> headers) throws IOException;
+
+    /** Returns a response that names the broker groups which it omits, if there are any. */
+    default ApiResponse omitting(List<String> groups) {
+        if (groups.isEmpty()) {
+            return this;
+        }
+        return (status, headers) -> {
+            Map<String, String> all = new HashMap<>(headers);
+            all.put(UNKNOWN_GROUPS_HEADER, String.join(",", groups));
+            return begin(status, all);
+        };
+    }
 
     /** Sends a JSON response. */
     default void json(int status, Object body) throws IOException {

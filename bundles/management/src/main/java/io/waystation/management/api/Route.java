@@ -8,6 +8,8 @@ import io.waystation.management.Body;
 import io.waystation.management.Endpoint;
 import io.waystation.management.IgnoredFields;
 import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.core.connect.Omissions;
+import io.waystation.management.core.connect.Omissions.Tracked;
 
 import org.jspecify.annotations.Nullable;
 
@@ -128,7 +130,16 @@ record Route(String verb, List<String> segments, Endpoint endpoint, Method metho
      */
     void run(Object target, ApiRequest request, byte[] body, ApiResponse response)
             throws IOException {
-        Object result = Reflection.invoke(method, target, arguments(request, body, response));
+        Object[] arguments = arguments(request, body, response);
+        Tracked<Optional<Object>> result =
+                Omissions.track(
+                        () -> Optional.ofNullable(Reflection.invoke(method, target, arguments)));
+        send(result.value().orElse(null), request, response.omitting(result.groups()));
+    }
+
+    private void send(@Nullable Object value, ApiRequest request, ApiResponse response)
+            throws IOException {
+        Object result = value;
         if (result instanceof Optional<?> optional) {
             result =
                     optional.orElseThrow(

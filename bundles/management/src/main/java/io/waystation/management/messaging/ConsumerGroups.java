@@ -1,5 +1,6 @@
 package io.waystation.management.messaging;
 
+import io.waystation.client.Admin;
 import io.waystation.client.Puller;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
@@ -12,8 +13,9 @@ import io.waystation.management.Role;
 import io.waystation.management.core.connect.Cluster;
 import io.waystation.management.core.connect.ConsumerGroup;
 import io.waystation.management.core.connect.Load;
+import io.waystation.management.core.connect.Omissions;
+import io.waystation.management.core.connect.Omissions.Tracked;
 import io.waystation.management.core.connect.Requests;
-import io.waystation.management.core.connect.TopologyGroups;
 import io.waystation.wire.Language;
 import io.waystation.wire.body.ClientConnection;
 import io.waystation.wire.body.MessageQueue;
@@ -24,6 +26,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
@@ -39,12 +42,10 @@ public final class ConsumerGroups {
 
     private final ActionContext context;
     private final Cluster cluster;
-    private final TopologyGroups topology;
 
-    public ConsumerGroups(ActionContext context, Cluster cluster, TopologyGroups topology) {
+    public ConsumerGroups(ActionContext context, Cluster cluster) {
         this.context = context;
         this.cluster = cluster;
-        this.topology = topology;
     }
 
     /** Returns all consumer groups, sorted by name. */
@@ -97,8 +98,11 @@ public final class ConsumerGroups {
     /** A connected consumer. {@code language} is the programming language of its client library. */
     public record Member(String clientId, String address, String language) {}
 
-    /** A group that consumes a topic, with its lag in that topic; -1 if it is unknown. */
-    public record Subscriber(String group, long lag) {}
+    /**
+     * A group that consumes a topic, with its lag in that topic; -1 if it is unknown. It is a lower
+     * bound unless it {@code isComplete}.
+     */
+    public record Subscriber(String group, long lag, boolean isComplete) {}
 
     /** Returns a consumer group; fails if it does not exist, or if that is unknown. */
     public ConsumerGroup get(String name) {
@@ -106,7 +110,7 @@ public final class ConsumerGroups {
     }
 
     private ConsumerGroup existing(String name) {
-        return find(name).orElseThrow(() -> topology.absent(Rejection.NO_GROUP, name));
+        return find(name).orElseThrow(() -> cluster.absent(Rejection.NO_GROUP, name));
     }
 
     public Optional<ConsumerGroup> find(String name) {
@@ -177,15 +181,31 @@ public final class ConsumerGroups {
                         .stream()
                         .filter(group -> !group.equals(Cluster.CONSOLE_GROUP))
                         .toList();
-        return Requests.map(
-                groups,
-                group ->
-                        new Subscriber(
-                                group,
-                                progress(group).stream()
-                                        .filter(queue -> queue.topic().equals(topic))
-                                        .mapToLong(QueueProgress::lag)
-                                        .reduce(0, (a, b) -> a < 0 || b < 0 ? -1 : a + b)));
+        return Requests.map(groups, group -> subscriber(group, topic));
+    }
+
+    private Subscriber subscriber(String group, String topic) {
+        Tracked<List<QueueProgress>> queues = Omissions.track(() -> progress(group));
+        return new Subscriber(
+                group,
+                queues.value().stream()
+                        .filter(queue -> queue.topic().equals(topic))
+                        .mapToLong(QueueProgress::lag)
+                        .reduce(0, (a, b) -> a < 0 || b < 0 ? -1 : a + b),
+                queues.isComplete());
+    }
+
+    /** Returns whether a group has offsets or members; fails if a broker group is unknown. */
+    public boolean isInUse(String group) {
+        return context.on(Resource.group(group))
+                .read(
+                        SEE_GROUPS,
+                        () -> {
+                            Admin admin = cluster.completeAdmin();
+                            return admin.groups().containsKey(group)
+                                    && !(admin.progress(group).isEmpty()
+                                            && admin.members(group).isEmpty());
+                        });
     }
 
     /** Creates a consumer group in every broker group. */
@@ -197,6 +217,7 @@ public final class ConsumerGroups {
                         () -> {
                             SubscriptionGroupConfig config =
                                     settings.applyTo(new SubscriptionGroupConfig(group, 0));
+                            cluster.awaitMasters();
                             if (exists(group)) {
                                 throw Rejection.ALREADY_EXISTS.exception(group);
                             }
@@ -221,10 +242,16 @@ public final class ConsumerGroups {
                         () -> store(seen.name(), edit));
     }
 
-    private void store(String group, UnaryOperator<DeliverySettings> edit) {
+    /** Checks that the group exists for a change, which waits through an election. */
+    private void awaitExisting(String group) {
+        cluster.awaitMasters();
         if (!exists(group)) {
-            throw topology.absent(Rejection.NO_GROUP, group);
+            throw cluster.absent(Rejection.NO_GROUP, group);
         }
+    }
+
+    private void store(String group, UnaryOperator<DeliverySettings> edit) {
+        awaitExisting(group);
         cluster.admin()
                 .createOrChangeGroup(
                         new SubscriptionGroupConfig(group, DeliverySettings.DEFAULT.retriesMax()),
@@ -242,9 +269,7 @@ public final class ConsumerGroups {
                         DELETE_GROUP,
                         new Change(group, "", ""),
                         () -> {
-                            if (!exists(group)) {
-                                throw topology.absent(Rejection.NO_GROUP, group);
-                            }
+                            awaitExisting(group);
                             cluster.admin().deleteGroup(group);
                         });
     }
@@ -256,6 +281,7 @@ public final class ConsumerGroups {
                         RESET_OFFSETS,
                         () -> {
                             requireVisible(topic);
+                            cluster.brokerGroups().requireAll();
                             Puller puller = cluster.client().puller(group);
                             return Requests.map(
                                     puller.queues(topic), queue -> move(puller, queue, target));
@@ -304,17 +330,38 @@ public final class ConsumerGroups {
                                     .map(OffsetMove::topic)
                                     .distinct()
                                     .forEach(this::requireVisible);
-                            if (!cluster.admin().members(group).isEmpty()) {
-                                throw Rejection.MEMBERS_CONNECTED.exception();
-                            }
-                            Puller puller = cluster.client().puller(group);
-                            for (OffsetMove move : moves) {
-                                if (puller.committed(queue(move)).orElse(-1) != move.from()) {
-                                    throw Rejection.OFFSETS_CHANGED.exception();
-                                }
-                            }
-                            moves.forEach(move -> puller.commit(queue(move), move.to()));
+                            apply(group, moves);
                         });
+    }
+
+    private void apply(String group, List<OffsetMove> moves) {
+        if (!cluster.completeAdmin().members(group).isEmpty()) {
+            throw Rejection.MEMBERS_CONNECTED.exception();
+        }
+        Puller puller = cluster.client().puller(group);
+        List<OffsetMove> due = new ArrayList<>();
+        for (OffsetMove move : moves) {
+            long committed = puller.committed(queue(move)).orElse(-1);
+            if (committed == move.from()) {
+                due.add(move);
+            } else if (committed != move.to()) {
+                throw Rejection.OFFSETS_CHANGED.exception();
+            }
+        }
+        // A reset that has failed halfway can be repeated, but a complete one cannot.
+        if (due.size() < moves.size() && due.stream().allMatch(move -> move.from() == move.to())) {
+            throw Rejection.OFFSETS_CHANGED.exception();
+        }
+        Map<String, List<OffsetMove>> byBrokerGroup =
+                due.stream().collect(Collectors.groupingBy(OffsetMove::brokerGroup));
+        cluster.brokerGroups()
+                .change(
+                        new TreeSet<>(byBrokerGroup.keySet()),
+                        host -> commit(puller, byBrokerGroup.getOrDefault(host.name(), List.of())));
+    }
+
+    private static void commit(Puller puller, List<OffsetMove> moves) {
+        moves.forEach(move -> puller.commit(queue(move), move.to()));
     }
 
     private static MessageQueue queue(OffsetMove move) {

@@ -10,7 +10,6 @@ import io.waystation.management.Endpoint;
 import io.waystation.management.Resource;
 import io.waystation.management.Role;
 import io.waystation.management.core.connect.Cluster;
-import io.waystation.management.core.connect.TopologyGroups;
 
 import java.util.Collection;
 import java.util.List;
@@ -29,12 +28,10 @@ public final class Messages {
 
     private final ActionContext context;
     private final Cluster cluster;
-    private final TopologyGroups topology;
 
-    public Messages(ActionContext context, Cluster cluster, TopologyGroups topology) {
+    public Messages(ActionContext context, Cluster cluster) {
         this.context = context;
         this.cluster = cluster;
-        this.topology = topology;
     }
 
     /**
@@ -74,7 +71,7 @@ public final class Messages {
     private Collection<ReceivedMessage> run(Search search, String selection) {
         Collection<ReceivedMessage> found = search.run();
         if (found.isEmpty()) {
-            topology.confirmAbsent(selection);
+            cluster.brokerGroups().confirmAbsent(selection);
         }
         return found;
     }

@@ -10,9 +10,7 @@ import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Resource;
 import io.waystation.management.Role;
 import io.waystation.management.core.connect.Cluster;
-import io.waystation.management.core.connect.Requests;
 import io.waystation.wire.ResponseCode;
-import io.waystation.wire.body.BrokerData;
 
 import java.util.Comparator;
 import java.util.List;
@@ -60,25 +58,22 @@ public final class QueueHeads {
                 .read(
                         ConsumerGroups.SEE_GROUPS,
                         () ->
-                                Requests.map(
-                                                cluster.admin().cluster().brokers().values(),
-                                                route -> headsIn(route, group))
+                                cluster
+                                        .brokerGroups()
+                                        .query(master -> headsIn(master, group))
+                                        .values()
                                         .stream()
                                         .flatMap(List::stream)
                                         .sorted(Comparator.comparingLong(QueueHead::storedAtMs))
                                         .toList());
     }
 
-    private List<QueueHead> headsIn(BrokerData route, String group) {
-        if (!route.addresses().containsKey(0L)) {
-            return List.of();
-        }
-        return cluster
-                .requestIfSupported(route.brokerName(), master -> master.queueHeads(group))
+    private static List<QueueHead> headsIn(GroupTopics master, String group) {
+        return Cluster.ifSupported(master, each -> each.queueHeads(group))
                 .orElse(Map.of())
                 .entrySet()
                 .stream()
-                .map(row -> parse(route.brokerName(), row))
+                .map(row -> parse(master.name(), row))
                 .toList();
     }
 

@@ -7,13 +7,12 @@ import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Rejection;
 import io.waystation.management.Resource;
+import io.waystation.management.core.connect.Cluster;
 import io.waystation.management.messaging.TopicMove.Kind;
 import io.waystation.wire.ResponseCode;
 import io.waystation.wire.body.QueueData;
 import io.waystation.wire.body.TopicConfig;
-import io.waystation.wire.message.Names;
 
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -35,17 +34,14 @@ final class TopicAssignment {
     private static final long CONSUMER_MEMORY_MS = TimeUnit.MINUTES.toMillis(1);
 
     private final Admin admin;
-    private final Predicate<Resource> isVisible;
+    private final RemovalObstacles obstacles;
     private final Set<String> desired;
     private final boolean isEverywhere;
 
     /** The weaker groups, unless the operator has named the groups. */
     private final Set<String> avoided;
 
-    /**
-     * The topics of each broker group, by group name. Requests to a group without a master fail.
-     */
-    private final Map<String, GroupTopics> groups = new TreeMap<>();
+    private final Map<String, GroupTopics> groups;
 
     /**
      * Creates an assignment.
@@ -54,11 +50,14 @@ final class TopicAssignment {
      *     ones, which then keep the topics that they have
      * @param isVisible whether an obstacle may name a consumer group
      * @throws ManagementException NOT_FOUND if one of the groups does not exist
+     * @throws WaystationException if a broker group is unknown, because it may have any topic
      */
-    TopicAssignment(Admin admin, Set<String> desired, Predicate<Resource> isVisible) {
-        this.isVisible = isVisible;
-        this.admin = admin;
-        admin.cluster().brokers().keySet().forEach(name -> groups.put(name, admin.topicsOf(name)));
+    TopicAssignment(Cluster cluster, Set<String> desired, Predicate<Resource> isVisible) {
+        admin = cluster.completeAdmin();
+        groups = admin.brokerGroups().requireAll();
+        obstacles =
+                new RemovalObstacles(
+                        admin, cluster.client().puller(Cluster.CONSOLE_GROUP), isVisible);
         for (String name : desired) {
             if (!groups.containsKey(name)) {
                 throw Rejection.NO_BROKER_GROUP.exception(name);
@@ -252,55 +251,11 @@ final class TopicAssignment {
     }
 
     private static TopicConfig permitted(TopicConfig settings, int permissions) {
-        TopicConfig copy =
-                new TopicConfig(
-                        settings.topicName(),
-                        settings.readQueueNums(),
-                        settings.writeQueueNums(),
-                        permissions,
-                        settings.order());
-        for (Map.Entry<String, String> attribute : settings.attributes().entrySet()) {
-            copy = copy.with(attribute.getKey(), attribute.getValue());
-        }
-        return copy;
+        return settings.withAccess(permissions, settings.order());
     }
 
-    /**
-     * Describes the messages that deleting the topic now would lose, or returns empty if there are
-     * none.
-     */
     private String describeUnconsumed(TopicMove move) {
-        GroupTopics topics = topicsOf(move.group());
-        String topic = move.topic();
-        // A message moves from the scheduled or half state to the topic, and from there to a retry
-        // topic. Count in the same order, so that a message that moves during the count is not
-        // missed.
-        long pending = topics.waiting(topic);
-        if (pending != 0) {
-            return (pending < 0 ? "perhaps some" : pending) + " scheduled or half messages";
-        }
-        Set<String> consumers = admin.consumerGroups(topic);
-        long unread = consumers.isEmpty() ? topics.messages(topic) : 0;
-        List<String> left = new ArrayList<>();
-        if (unread > 0) {
-            left.add(unread + " messages that no consumer group has asked for");
-        }
-        for (String consumer : consumers) {
-            long own = topics.backlog(consumer, topic);
-            long retries =
-                    Stream.of("_", "+")
-                            .map(separator -> Names.retryTopic(consumer) + separator + topic)
-                            .mapToLong(popRetries -> topics.backlog(consumer, popRetries))
-                            .sum();
-            if (own + retries > 0) {
-                String name =
-                        isVisible.test(Resource.group(consumer))
-                                ? consumer
-                                : "another consumer group";
-                left.add(own + retries + " messages for " + name);
-            }
-        }
-        return String.join(", ", left);
+        return obstacles.describe(topicsOf(move.group()), move.topic());
     }
 
     private GroupTopics topicsOf(String group) {

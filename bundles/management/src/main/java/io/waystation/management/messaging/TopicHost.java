@@ -1,9 +1,12 @@
 package io.waystation.management.messaging;
 
 import io.waystation.client.Admin;
+import io.waystation.client.GroupOutcomes;
 import io.waystation.client.GroupTopics;
+import io.waystation.management.core.connect.Omissions;
 
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 
 /**
@@ -15,20 +18,17 @@ import java.util.TreeMap;
  */
 public record TopicHost(String group, String weakness, boolean hasTopic) {
     static List<TopicHost> list(Admin admin, String topic) {
-        return new TreeMap<>(admin.cluster().brokers())
-                .values().stream()
-                        .map(
-                                group ->
-                                        group.addresses().containsKey(0L)
-                                                ? of(admin, group.brokerName(), topic)
-                                                : new TopicHost(
-                                                        group.brokerName(), "NO_MASTER", false))
-                        .toList();
+        GroupOutcomes<TopicHost> outcomes = admin.brokerGroups().callAll(group -> of(group, topic));
+        Map<String, TopicHost> hosts = new TreeMap<>(outcomes.responses());
+        for (String group : outcomes.failures().keySet()) {
+            hosts.put(group, new TopicHost(group, "NO_MASTER", false));
+            Omissions.add(group);
+        }
+        return List.copyOf(hosts.values());
     }
 
-    private static TopicHost of(Admin admin, String group, String topic) {
-        GroupTopics topics = admin.topicsOf(group);
+    private static TopicHost of(GroupTopics group, String topic) {
         return new TopicHost(
-                group, topics.weakness(), !topic.isEmpty() && topics.find(topic).isPresent());
+                group.name(), group.weakness(), !topic.isEmpty() && group.find(topic).isPresent());
     }
 }

@@ -17,7 +17,6 @@ import io.waystation.management.core.connect.Cluster;
 import io.waystation.management.core.connect.GroupReader;
 import io.waystation.management.core.connect.Load;
 import io.waystation.management.core.connect.Topic;
-import io.waystation.management.core.connect.TopologyGroups;
 import io.waystation.wire.body.QueueData;
 import io.waystation.wire.body.TopicConfig;
 import io.waystation.wire.message.Deduplication;
@@ -45,19 +44,12 @@ public final class Topics {
 
     private final ActionContext context;
     private final Cluster cluster;
-    private final TopologyGroups topology;
     private final GroupReader reader;
     private final Zones zones;
 
-    public Topics(
-            ActionContext context,
-            Cluster cluster,
-            TopologyGroups topology,
-            GroupReader reader,
-            Zones zones) {
+    public Topics(ActionContext context, Cluster cluster, GroupReader reader, Zones zones) {
         this.context = context;
         this.cluster = cluster;
-        this.topology = topology;
         this.reader = reader;
         this.zones = zones;
     }
@@ -115,17 +107,20 @@ public final class Topics {
     }
 
     private Topic existing(String name, Rejection notFound) {
-        return current(name).orElseThrow(() -> topology.absent(notFound, name));
+        return current(name).orElseThrow(() -> cluster.absent(notFound, name));
+    }
+
+    /** Finds the topic for a change, which waits through an election. */
+    private Topic awaitExisting(String name, Rejection notFound) {
+        cluster.awaitMasters();
+        return existing(name, notFound);
     }
 
     private Optional<Topic> current(String name) {
         return cluster.topics().stream().filter(topic -> topic.name().equals(name)).findFirst();
     }
 
-    /**
-     * Returns all running broker groups. {@code name} is empty for a topic that is yet to be
-     * created.
-     */
+    /** Returns all broker groups. {@code name} is empty for a topic that is yet to be created. */
     @Endpoint(
             route = "GET /topics/{name}/broker-groups",
             action = "SEE_TOPICS",
@@ -154,6 +149,9 @@ public final class Topics {
                         CREATE_TOPIC,
                         new Change(topic.name(), "", topic.describe() + where),
                         () -> {
+                            if (groups.isEmpty()) {
+                                cluster.awaitMasters();
+                            }
                             if (current(topic.name()).isPresent()) {
                                 throw Rejection.ALREADY_EXISTS.exception(topic.name());
                             }
@@ -190,7 +188,7 @@ public final class Topics {
                         CHANGE_TOPIC,
                         new Change(name, "", "readQueues=writeQueues"),
                         () -> {
-                            Topic now = existing(name, Rejection.NO_TOPIC);
+                            Topic now = awaitExisting(name, Rejection.NO_TOPIC);
                             if (!now.hasDrainingQueues()) {
                                 throw Reason.INVALID.because(
                                         "NO_DRAINING_QUEUES",
@@ -198,7 +196,10 @@ public final class Topics {
                                         name);
                             }
                             long unread =
-                                    HiddenMessages.beyond(cluster.admin(), name, now.writeQueues())
+                                    HiddenMessages.beyond(
+                                                    cluster.completeAdmin(),
+                                                    name,
+                                                    now.writeQueues())
                                             .unread();
                             if (unread > 0) {
                                 throw Reason.CONFLICT.because(
@@ -221,14 +222,17 @@ public final class Topics {
      * @throws ManagementException CONFLICT if the topic has changed since
      */
     public void change(Topic seen, Topic desired) {
-        Topic unused = change(seen, own -> own.withChanges(seen, desired));
+        Topic unused = change(CHANGE_TOPIC, seen, own -> own.withChanges(seen, desired));
     }
 
-    /**
-     * Applies an edit to each broker group's own settings, and returns it applied to those seen.
-     */
-    Topic change(Topic seen, UnaryOperator<Topic> edit) {
-        return change(CHANGE_TOPIC, seen, edit);
+    /** Applies an edit to each broker group's own settings, and returns those of the first. */
+    Topic change(String name, UnaryOperator<Topic> edit) {
+        return change(CHANGE_TOPIC, awaitSeen(name), edit);
+    }
+
+    private Topic awaitSeen(String name) {
+        return context.on(Resource.topic(name))
+                .read(SEE_TOPICS, () -> awaitExisting(name, Rejection.UNKNOWN_TOPIC));
     }
 
     private Topic change(Action action, Topic seen, UnaryOperator<Topic> edit) {
@@ -239,8 +243,9 @@ public final class Topics {
                         action,
                         new Change(name, seen.describe(), desired.describe()),
                         () -> {
-                            Topic now = existing(name, Rejection.UNKNOWN_TOPIC);
-                            if (!now.equals(seen)) {
+                            Topic now = awaitExisting(name, Rejection.UNKNOWN_TOPIC);
+                            // A repeated change may find its first part done.
+                            if (!now.equals(seen) && !now.equals(desired)) {
                                 throw Rejection.MODIFIED.exception(now.describe());
                             }
                             store(name, edit);
@@ -273,8 +278,7 @@ public final class Topics {
             summary = "Sets whether clients prefer their own zone for a topic",
             lenient = true)
     public Topic localFirst(String name, boolean on) {
-        Topic seen = find(name).orElseThrow(() -> Rejection.UNKNOWN_TOPIC.exception(name));
-        return change(CHANGE_LOCAL_FIRST, seen, own -> own.withLocalFirst(on));
+        return change(CHANGE_LOCAL_FIRST, awaitSeen(name), own -> own.withLocalFirst(on));
     }
 
     /** Deletes a topic with its messages. */
@@ -289,9 +293,10 @@ public final class Topics {
                         DELETE_TOPIC,
                         new Change(name, "", ""),
                         () -> {
-                            if (!Topic.isUserTopic(name) || current(name).isEmpty()) {
+                            if (!Topic.isUserTopic(name)) {
                                 throw Rejection.UNKNOWN_TOPIC.exception(name);
                             }
+                            Topic unused = awaitExisting(name, Rejection.UNKNOWN_TOPIC);
                             cluster.admin().deleteTopic(name);
                         });
     }
@@ -351,8 +356,7 @@ public final class Topics {
     }
 
     private TopicAssignment spread(Set<String> groups) {
-        return new TopicAssignment(
-                cluster.admin(), groups, context.permitted(ConsumerGroups.SEE_GROUPS));
+        return new TopicAssignment(cluster, groups, context.permitted(ConsumerGroups.SEE_GROUPS));
     }
 
     private static void checkName(String topic) {

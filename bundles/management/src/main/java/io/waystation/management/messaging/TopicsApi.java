@@ -68,7 +68,7 @@ public record TopicsApi(Topics topics) {
             @Nullable Boolean ordered,
             @Nullable Integer duplicateWindowSeconds) {
         return topics.change(
-                get(name),
+                name,
                 own ->
                         new Topic(
                                 name,

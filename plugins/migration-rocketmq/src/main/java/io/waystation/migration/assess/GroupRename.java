@@ -68,7 +68,7 @@ public record GroupRename(
         // An assessment follows at once, and reads the brokers from a name server.
         boolean unusedListed =
                 Polling.until(
-                        () -> cluster.admin().cluster().brokers().containsKey(group),
+                        () -> cluster.brokerGroups().routes().containsKey(group),
                         isListed -> !isListed,
                         UNREGISTER_NS);
         return false;

@@ -15,6 +15,7 @@ import static java.util.stream.Collectors.groupingBy;
 import com.alipay.sofa.jraft.util.SPI;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.Dependency;
+import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaPackage;
@@ -324,6 +325,34 @@ class LayersTest {
      * Files.move}. The journal is exempt because it has its own file layer for power-cut tests. The
      * clients are exempt because they run on Java 8 and cannot use the SPI.
      */
+    /** The name server's list omits the groups that are down, and so makes them seem empty. */
+    @ArchTest
+    static final ArchRule onlyGroupCallsListsTheBrokerGroups =
+            noClasses()
+                    .that()
+                    .resideInAnyPackage(
+                            "io.waystation.client..",
+                            "io.waystation.importer..",
+                            "io.waystation.launcher..",
+                            "io.waystation.management..",
+                            "io.waystation.webapp..",
+                            "io.waystation.bridge..",
+                            "io.waystation.migration..")
+                    .and()
+                    // These read RocketMQ's brokers, or check what a name server tells clients.
+                    .haveNameNotMatching(
+                            ".*\\.(GroupCalls|NameServers|RouteProbe|remote\\.Brokers|SourceRoutes)(\\$.*)?")
+                    .should()
+                    .accessTargetWhere(
+                            DescribedPredicate.describe(
+                                    "the list of running broker groups",
+                                    (JavaAccess<?> access) ->
+                                            access.getTargetOwner()
+                                                            .getName()
+                                                            .endsWith(".ClusterInfo")
+                                                    && Set.of("brokers", "masters")
+                                                            .contains(access.getName())));
+
     @ArchTest
     static final ArchRule filesAreReplacedThroughDurableFiles =
             noClasses()

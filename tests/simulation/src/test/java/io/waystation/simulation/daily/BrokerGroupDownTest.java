@@ -32,8 +32,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Asks the API about a topic, a consumer group and a dead letter that exist only in the broker
- * group {@code lonely}, whose only replica is down. The broker group {@code g1} still runs.
+ * Asks the API about a topic and a dead letter that exist only in the broker group {@code lonely},
+ * whose only replica is down. The broker group {@code g1} still runs.
  */
 @Tag("full")
 @Tag("cluster")
@@ -97,13 +97,10 @@ final class BrokerGroupDownTest {
     @ValueSource(strings = {"redeliver", "discard"})
     void aDeadLetterIsNotReportedAsExpired(String action) {
         String path = "/groups/billing/dead-letters/" + action;
-        for (Map<String, ?> selection :
-                List.of(
-                        Map.of("positions", List.of("lonely/0/0")),
-                        Map.of("ids", List.of(id)),
-                        Map.of("all", true))) {
-            assertRefused("lonely has no master", () -> api.post(path, selection));
-        }
+        assertRefused(
+                "lonely has no master",
+                () -> api.post(path, Map.of("positions", List.of("lonely/0/0"))));
+        assertUnknown(() -> api.post(path, Map.of("ids", List.of(id))));
         assertRefused(
                 "no dead letter g1/0/0",
                 () -> api.post(path, Map.of("positions", List.of("g1/0/0"))));

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.waystation.drill.cluster.TcpRelay;
 import io.waystation.nameserver.LocalNameServer;
 import io.waystation.spi.tls.NodeTls;
+import io.waystation.spi.topology.ClusterTopology;
+import io.waystation.spi.topology.Topology;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -205,12 +207,24 @@ public class EmbeddedNodes implements AutoCloseable {
     }
 
     private LocalNameServer startNameServer(char site) {
-        return new LocalNameServer(
-                ComponentRuntime.proxy(
-                        NodeTls.class,
-                        (_, method, arguments) ->
-                                ComponentRuntime.forward(
-                                        method, nameServerTls.apply(site), arguments)));
+        LocalNameServer server =
+                new LocalNameServer(
+                        ComponentRuntime.proxy(
+                                NodeTls.class,
+                                (_, method, arguments) ->
+                                        ComponentRuntime.forward(
+                                                method, nameServerTls.apply(site), arguments)));
+        server.expect(() -> topologyAt(site).groups().keySet());
+        return server;
+    }
+
+    /** The shared name server stands in for that of the site's first running node. */
+    private Topology topologyAt(char site) {
+        return runningAt(site)
+                .flatMap(node -> node.service(ClusterTopology.class).stream())
+                .map(ClusterTopology::current)
+                .findFirst()
+                .orElse(Topology.EMPTY);
     }
 
     /** Makes the name servers follow one node's TLS mode and certificate. */

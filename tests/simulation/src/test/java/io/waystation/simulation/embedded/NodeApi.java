@@ -10,6 +10,8 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -121,25 +123,44 @@ public final class NodeApi {
 
     private JsonNode send(
             String method, String path, Map<String, String> query, String bearer, byte[] body) {
+        Response response = exchange(method, path, query, bearer, body);
         try {
-            ByteArrayOutputStream out = new ByteArrayOutputStream();
-            AtomicInteger status = new AtomicInteger();
+            JsonNode tree = JSON.readTree(response.body());
+            if (response.status() >= 400) {
+                throw new Refused(method + " " + path + ": " + tree.path("message").asText(), tree);
+            }
+            return tree;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** A response, whether it reports success or an error. */
+    public record Response(int status, Map<String, String> headers, String body) {}
+
+    /** Sends any request, and returns its whole response. */
+    public Response exchange(String method, String path, Map<String, String> query, String body) {
+        return exchange(method, path, query, token, body.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private Response exchange(
+            String method, String path, Map<String, String> query, String bearer, byte[] body) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        AtomicInteger status = new AtomicInteger();
+        Map<String, String> headers = new HashMap<>();
+        try {
             api.serve(
                     new ApiRequest(method, path, query, "127.0.0.1"),
                     bearer,
                     new ByteArrayInputStream(body),
-                    (code, _) -> {
+                    (code, given) -> {
                         status.set(code);
+                        headers.putAll(given);
                         return out;
                     });
-            JsonNode response = JSON.readTree(out.toByteArray());
-            if (status.get() >= 400) {
-                throw new Refused(
-                        method + " " + path + ": " + response.path("message").asText(), response);
-            }
-            return response;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+        return new Response(status.get(), headers, out.toString(StandardCharsets.UTF_8));
     }
 }

@@ -105,7 +105,7 @@ public final class GroupView extends DetailView<GroupView.Data> {
                 "delete-group",
                 () -> dialogs.delete(find(operator()), () -> Links.open("groups")));
         add(
-                new PartialFiguresNotice(),
+                new PartialFiguresNotice(this),
                 alarms,
                 figures,
                 charts,
@@ -190,12 +190,12 @@ public final class GroupView extends DetailView<GroupView.Data> {
                                         : data.settings.retryDelays())),
                 data.rates);
         removals.show(data.removals);
-        lag.setText(Formats.number(data.load.messages()));
+        lag.setText(Formats.total(data.load.messages(), data.load.isComplete()));
         lagTime.setText(Formats.duration(QueueLag.maxLagMs(data.queues, shownAtMs)));
         rate.setText(Formats.decimal(data.load.perSecond()));
         memberCount.setText(Formats.number(data.members.size()));
         deadLetters.setText(
-                Formats.number(data.deadLetters.pending())
+                Formats.total(data.deadLetters.pending(), data.deadLetters.isComplete())
                         + " / "
                         + Formats.number(data.deadLetters.total()));
         charts.show(data.charts, name());

@@ -49,7 +49,10 @@ public final class GroupsView extends ConsoleView {
         grid.whenEmpty("groups.empty");
         grid.link("groups.name", ConsumerGroup::name, Links::consumerGroup).setFlexGrow(3);
         grid.number("groups.members", group -> figures.of(group).members());
-        grid.number("groups.lag", group -> figures.of(group).load().messages());
+        grid.total(
+                "groups.lag",
+                group -> figures.of(group).load().messages(),
+                group -> figures.of(group).load().isComplete());
         grid.quantity("groups.lagTime", group -> figures.of(group).delayMs(), Formats::duration);
         grid.quantity(
                 "groups.perSecond",
@@ -82,7 +85,7 @@ public final class GroupsView extends ConsoleView {
                         "delete-group",
                         group -> new GroupDialogs(this).delete(group, this::refresh))
                 .appendTo(grid, rows);
-        add(new PartialFiguresNotice(), grid);
+        add(new PartialFiguresNotice(this), grid);
     }
 
     private void create() {

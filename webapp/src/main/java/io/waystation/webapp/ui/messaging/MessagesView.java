@@ -104,7 +104,7 @@ public final class MessagesView extends ConsoleView implements AfterNavigationOb
         results.addClassName("results");
         pager.add(status, sortNotice(), previous, next);
         pager.addClassName("pager");
-        add(new PartialFiguresNotice(), form);
+        add(new PartialFiguresNotice(this), form);
         clear();
         Ticker.whileAttached(this, this::tail);
     }

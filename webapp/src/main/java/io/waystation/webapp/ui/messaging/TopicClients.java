@@ -16,7 +16,7 @@ import java.util.List;
 /** The producers and the consumer groups of a topic. Callers must hold the session lock. */
 final class TopicClients {
     /** A consumer group, with its lag in this topic and what waits for it in all its topics. */
-    record Reader(long lag, Summaries.GroupSummary summary) {}
+    record Reader(long lag, boolean isComplete, Summaries.GroupSummary summary) {}
 
     private final Rows<TopicSummary.Sender> senderRows =
             new Rows<>(row -> row.group() + " " + row.address());
@@ -34,7 +34,7 @@ final class TopicClients {
         readers.whenEmpty("topics.noReaders");
         readers.link("groups.name", row -> row.summary.group(), Links::consumerGroup);
         readers.number("groups.members", row -> (long) row.summary.members());
-        readers.number("groups.lag", Reader::lag);
+        readers.total("groups.lag", Reader::lag, Reader::isComplete);
         readers.number("groups.retrying", row -> row.summary.retrying());
         readers.number("redelivery.pending", row -> row.summary.deadLetters());
     }
@@ -43,7 +43,11 @@ final class TopicClients {
     static List<Reader> load(Operator operator, String topic) {
         return Requests.map(
                         operator.feature(ConsumerGroups.class).subscribers(topic),
-                        each -> new Reader(each.lag(), summary(operator, each.group())))
+                        each ->
+                                new Reader(
+                                        each.lag(),
+                                        each.isComplete(),
+                                        summary(operator, each.group())))
                 .stream()
                 .sorted(Comparator.comparingLong(Reader::lag).reversed())
                 .toList();

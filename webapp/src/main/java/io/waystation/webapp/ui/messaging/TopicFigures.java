@@ -53,7 +53,7 @@ final class TopicFigures extends Div {
         flow.setText(getTranslation("topics.flow." + state));
         state.status.apply(flow);
         rate.setText(Formats.rate(load.perSecond()));
-        messages.setText(Formats.number(load.messages()));
+        messages.setText(Formats.total(load.messages(), load.isComplete()));
         String bound = summary.isComplete() ? "" : "≥ ";
         bytes.setText(bound + Formats.bytes(summary.bytes()));
         scheduled.setText(bound + Formats.number(summary.scheduled()));

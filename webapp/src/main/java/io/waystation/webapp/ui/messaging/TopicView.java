@@ -92,7 +92,7 @@ public final class TopicView extends DetailView<TopicView.Data> {
         queuePanel = new Panel(getTranslation("topics.queueList"), queueGrid());
         queuePanel.setId("queue-panel");
         add(
-                new PartialFiguresNotice(),
+                new PartialFiguresNotice(this),
                 alarms,
                 drained,
                 draining,

@@ -42,7 +42,10 @@ public final class TopicsView extends ConsoleView {
         grid.setId("topics");
         grid.whenEmpty("topics.empty");
         grid.link("topics.name", Topic::name, Links::topic).setFlexGrow(3);
-        grid.number("topics.messages", topic -> traffic.of(topic).messages());
+        grid.total(
+                "topics.messages",
+                topic -> traffic.of(topic).messages(),
+                topic -> traffic.of(topic).isComplete());
         grid.quantity("topics.perSecond", topic -> traffic.of(topic).perSecond(), Formats::decimal);
         grid.number("topics.readQueues", topic -> (long) topic.readQueues());
         grid.number("topics.writeQueues", topic -> (long) topic.writeQueues());
@@ -75,7 +78,7 @@ public final class TopicsView extends ConsoleView {
                         isUserTopic,
                         topic -> TopicForm.delete(this, topic.name(), this::refresh))
                 .appendTo(grid, rows);
-        add(new PartialFiguresNotice(), grid);
+        add(new PartialFiguresNotice(this), grid);
     }
 
     private String yesOrNo(boolean value) {

@@ -29,7 +29,7 @@ final class LaggingGroups extends DataGrid<LaggingGroups.Row> {
         setSelectionMode(SelectionMode.NONE);
         whenEmpty("overview.noLag");
         link("groups.name", Row::group, Links::consumerGroup).setAutoWidth(false).setFlexGrow(4);
-        number("groups.lag", row -> row.load.messages());
+        total("groups.lag", row -> row.load.messages(), row -> row.load.isComplete());
         quantity("groups.lagTime", Row::lagMs, Formats::duration);
         quantity("groups.perSecond", row -> row.load.perSecond(), Formats::decimal);
     }

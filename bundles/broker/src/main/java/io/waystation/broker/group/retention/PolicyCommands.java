@@ -87,6 +87,11 @@ public final class PolicyCommands {
         return settings.policies().describe(topic, group);
     }
 
+    /** Returns the age that a topic's policy promises, or 0 if there is none. */
+    public long promisedAgeMs(String topic) {
+        return settings.policies().retentionOf(topic).promisedAgeMs();
+    }
+
     /** Replies with the effect of {@link #set}, or with the refusal that it would meet. */
     public void preview(List<TopicPolicy> policies, Reply<Effect> reply) {
         post(

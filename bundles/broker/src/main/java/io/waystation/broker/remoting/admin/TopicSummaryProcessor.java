@@ -55,6 +55,7 @@ public record TopicSummaryProcessor(
         if (holding == null) {
             return table;
         }
+        table.put("promisedAgeMs", Long.toString(policies.promisedAgeMs(topic)));
         table.put("bytes", Long.toString(holding.bytes()));
         table.put("quotaBytes", Long.toString(holding.quotaBytes()));
         table.put("isRefused", Boolean.toString(holding.isRefused()));

@@ -48,7 +48,7 @@ public final class GroupCommand extends CommandGroup {
 
         @Override
         public void run(Waystation client) {
-            Admin admin = client.admin();
+            Admin admin = admin(client);
             Table table = new Table("group", "members", "retries");
             admin.groups()
                     .forEach(
@@ -68,8 +68,13 @@ public final class GroupCommand extends CommandGroup {
         private String group = "";
 
         @Override
+        protected boolean printsFigures() {
+            return true;
+        }
+
+        @Override
         public void run(Waystation client) {
-            Admin admin = client.admin();
+            Admin admin = admin(client);
             requireGroup(admin, group);
             Table table = new Table("topic", "queue", "committed", "next", "lag");
             admin.progress(group)
@@ -110,7 +115,7 @@ public final class GroupCommand extends CommandGroup {
                 names = "--ordered",
                 description =
                         "Delivers each queue in order to gRPC consumers; --ordered=false ends"
-                            + " that.")
+                                + " that.")
         private @Nullable Boolean isOrdered;
 
         @Option(
@@ -118,8 +123,8 @@ public final class GroupCommand extends CommandGroup {
                 paramLabel = "DURATIONS",
                 description =
                         "Pauses before the retries of gRPC push consumers, such as '1s 10s 5m'; the"
-                            + " last one repeats. For a new group, and with '':"
-                            + " broker.delay.levels.")
+                                + " last one repeats. For a new group, and with '':"
+                                + " broker.delay.levels.")
         private @Nullable String retryDelays;
 
         @Override
@@ -129,7 +134,7 @@ public final class GroupCommand extends CommandGroup {
             }
             SubscriptionGroupConfig initial = new SubscriptionGroupConfig(group, RETRIES);
             SubscriptionGroupConfig stored =
-                    client.admin().createOrChangeGroup(initial, this::change).getFirst();
+                    admin(client).createOrChangeGroup(initial, this::change).getFirst();
             print(new Table("group", "retries").row(group, stored.retryMaxTimes()));
         }
 
@@ -172,7 +177,7 @@ public final class GroupCommand extends CommandGroup {
             long timeMs = timeMs();
             // An unknown group causes only a warning, because offsets may be set before the group's
             // first consumer starts.
-            if (!client.admin().groups().containsKey(group)) {
+            if (!client.admin().requiringAllGroups().groups().containsKey(group)) {
                 warn(
                         "group "
                                 + group
@@ -180,7 +185,7 @@ public final class GroupCommand extends CommandGroup {
                                 + " list'");
             }
             Table table = new Table("queue", "offset");
-            client.admin()
+            admin(client)
                     .resetOffsets(group, topic, timeMs)
                     .forEach(
                             (queue, offset) ->
@@ -218,8 +223,8 @@ public final class GroupCommand extends CommandGroup {
 
         @Override
         public void run(Waystation client) {
-            requireGroup(client.admin(), group);
-            client.admin().deleteGroup(group);
+            requireGroup(client.admin().requiringAllGroups(), group);
+            admin(client).deleteGroup(group);
             print(new Table("deleted").row(group));
             if (!json()) {
                 UndeleteCommand.printHint(err(), "group");
@@ -229,6 +234,7 @@ public final class GroupCommand extends CommandGroup {
 
     private static void requireGroup(Admin admin, String group) {
         if (!admin.groups().containsKey(group)) {
+            admin.brokerGroups().confirmAbsent(group);
             throw new StartException("There is no group " + group);
         }
     }

@@ -40,7 +40,7 @@ public final class MessageCommand extends CommandGroup {
 
         @Override
         public void run(Waystation client) {
-            ReceivedMessage message = client.admin().message(id);
+            ReceivedMessage message = admin(client).message(id);
             if (json()) {
                 out().println(MessageText.json(message));
             } else {
@@ -110,7 +110,7 @@ public final class MessageCommand extends CommandGroup {
 
         @Override
         public void run(Waystation client) {
-            Admin admin = client.admin();
+            Admin admin = admin(client);
             Table table = new Table("queueId", "offset", "stored", "id", "brokerId", "body");
             String key = by.key;
             String id = by.id;

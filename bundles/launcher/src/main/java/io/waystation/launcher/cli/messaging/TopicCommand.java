@@ -68,14 +68,15 @@ public final class TopicCommand extends CommandGroup {
         @Override
         public void run(Waystation client) {
             Table table = new Table("topic");
-            client.admin().topics().stream()
+            admin(client).topics().stream()
                     .filter(topic -> all || isUserTopic(topic))
                     .sorted()
                     .forEach(table::row);
             print(table);
+            admin(client).brokerGroups().reportWithoutMaster();
             // The list itself needs only a name server; scripts must not wait for the brokers.
             if (!json() && !isPiped()) {
-                warnOfDrainedTopics(client.admin());
+                warnOfDrainedTopics(admin(client));
             }
         }
 
@@ -110,9 +111,14 @@ public final class TopicCommand extends CommandGroup {
         private String topic = "";
 
         @Override
+        protected boolean printsFigures() {
+            return true;
+        }
+
+        @Override
         public void run(Waystation client) {
             Table table = new Table("queue", "first", "next", "messages", "lastStored");
-            client.admin()
+            admin(client)
                     .topicStats(topic)
                     .forEach(
                             (queue, offsets) ->
@@ -125,7 +131,7 @@ public final class TopicCommand extends CommandGroup {
                                                     ? "-"
                                                     : Instant.ofEpochMilli(offsets.lastUpdateMs())
                                                             .toString()));
-            boolean isDrained = !json() && client.admin().isDrained(topic);
+            boolean isDrained = !json() && admin(client).isDrained(topic);
             print(table);
             if (isDrained) {
                 warnOfDraining(this, topic);
@@ -171,7 +177,7 @@ public final class TopicCommand extends CommandGroup {
             if (queues != null && queues < 1) {
                 throw new IllegalArgumentException("--queues must be positive: " + queues);
             }
-            Collection<TopicConfig> stored = store(client.admin());
+            Collection<TopicConfig> stored = store(admin(client));
             int read = stored.stream().mapToInt(TopicConfig::readQueueNums).max().orElseThrow();
             int write = stored.stream().mapToInt(TopicConfig::writeQueueNums).max().orElseThrow();
             print(new Table("topic", "queues").row(topic, read));
@@ -338,8 +344,8 @@ public final class TopicCommand extends CommandGroup {
         public void run(Waystation client) {
             // Request the statistics only to check that the topic exists. An unknown topic would
             // otherwise be reported as deleted.
-            client.admin().topicStats(topic);
-            client.admin().deleteTopic(topic);
+            client.admin().requiringAllGroups().topicStats(topic);
+            admin(client).deleteTopic(topic);
             print(new Table("deleted").row(topic));
             if (!json()) {
                 UndeleteCommand.printHint(err(), "topic");

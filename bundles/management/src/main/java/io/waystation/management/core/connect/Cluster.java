@@ -2,15 +2,18 @@ package io.waystation.management.core.connect;
 
 import io.waystation.client.Admin;
 import io.waystation.client.ClientOptions;
+import io.waystation.client.GroupCalls;
 import io.waystation.client.GroupTopics;
 import io.waystation.client.Producer;
 import io.waystation.client.ProducerOptions;
 import io.waystation.client.Settings;
 import io.waystation.client.Waystation;
 import io.waystation.client.WaystationException;
+import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Rejection;
 import io.waystation.management.Resource;
+import io.waystation.management.core.connect.Omissions.Tracked;
 import io.waystation.spi.certificate.ClientCertificates;
 import io.waystation.spi.log.MessageLimits;
 import io.waystation.spi.tls.NodeTls;
@@ -29,10 +32,10 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -115,8 +118,49 @@ public final class Cluster implements AutoCloseable {
                 tls::isEnabled, tls::isEnforced, () -> certificates.clientContext(tls));
     }
 
+    /**
+     * Returns the administration, whose reads omit and {@linkplain Omissions name} unknown groups.
+     */
     public Admin admin() {
-        return client().admin();
+        Admin admin = client().admin();
+        return Omissions.current().map(admin::reportingTo).orElse(admin);
+    }
+
+    /**
+     * Returns the administration for reads on which a change depends; they omit no broker group.
+     */
+    public Admin completeAdmin() {
+        return client().admin().requiringAllGroups();
+    }
+
+    /** Returns the means to ask every broker group of the topology. */
+    public GroupCalls brokerGroups() {
+        return admin().brokerGroups();
+    }
+
+    /**
+     * Waits while a broker group elects a master, so that a change does not miss what that group
+     * has. Returns the masters that respond, and records the other groups as omitted.
+     */
+    public SortedMap<String, GroupTopics> awaitMasters() {
+        GroupCalls groups = brokerGroups();
+        return groups.known(groups.awaitAll(GroupTopics::responding));
+    }
+
+    /** Returns the broker groups that have no master or whose master does not respond, sorted. */
+    public List<String> groupsWithoutMaster() {
+        List<String> unknown =
+                List.copyOf(brokerGroups().callAll(GroupTopics::responding).failures().keySet());
+        unknown.forEach(Omissions::add);
+        return unknown;
+    }
+
+    /**
+     * Returns the error for a name that no master has reported, or throws if it may still exist.
+     */
+    public ManagementException absent(Rejection notFound, String name) {
+        brokerGroups().confirmAbsent(name);
+        return notFound.exception(name);
     }
 
     /**
@@ -125,8 +169,14 @@ public final class Cluster implements AutoCloseable {
      */
     public <T> Optional<T> requestIfSupported(
             String brokerGroup, Function<GroupTopics, T> request) {
+        return ifSupported(admin().topicsOf(brokerGroup), request);
+    }
+
+    /** Like {@link #requestIfSupported}, for a master that is already known. */
+    public static <T> Optional<T> ifSupported(
+            GroupTopics master, Function<GroupTopics, T> request) {
         try {
-            return Optional.of(request.apply(admin().topicsOf(brokerGroup)));
+            return Optional.of(request.apply(master));
         } catch (WaystationException e) {
             if (e.responseCode() != ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
                 throw e;
@@ -139,14 +189,19 @@ public final class Cluster implements AutoCloseable {
      * Sends a request to a broker group's master, and explains the refusal of an earlier release.
      */
     public <T> T request(String brokerGroup, Function<GroupTopics, T> request) {
-        return requestIfSupported(brokerGroup, request)
+        return request(admin().topicsOf(brokerGroup), request);
+    }
+
+    /** Like {@link #request(String, Function)}, for a master that is already known. */
+    public static <T> T request(GroupTopics master, Function<GroupTopics, T> request) {
+        return ifSupported(master, request)
                 .orElseThrow(
                         () ->
                                 Reason.FAILED.because(
                                         "MASTER_LACKS_REQUEST",
                                         "The master of broker group {0} runs an earlier release,"
                                                 + " which cannot do this. Upgrade that node",
-                                        brokerGroup));
+                                        master.name()));
     }
 
     /** Returns all topics, including system, retry and dead-letter topics, sorted by name. */
@@ -172,14 +227,14 @@ public final class Cluster implements AutoCloseable {
 
     /** Returns the size and incoming rate of each topic, omitting those whose request failed. */
     public Map<String, Load> topicLoads(Collection<String> names) {
-        return loads(names, (admin, name) -> Load.ofTopic(admin.topicCount(name)));
+        return loads(names, name -> Load.ofTopic(admin().topicCount(name)));
     }
 
     /**
      * Returns the lag and acknowledgement rate of each group, omitting those whose request failed.
      */
     public Map<String, Load> groupLoads(Collection<String> names) {
-        return loads(names, (admin, name) -> Load.ofGroup(admin.groupCount(name)));
+        return loads(names, name -> Load.ofGroup(admin().groupCount(name)));
     }
 
     /**
@@ -187,26 +242,25 @@ public final class Cluster implements AutoCloseable {
      *
      * @return the loads by name, omitting the names whose request failed
      */
-    private Map<String, Load> loads(
-            Collection<String> names, BiFunction<Admin, String, Load> request) {
-        Admin admin = admin();
+    private Map<String, Load> loads(Collection<String> names, Function<String, Load> request) {
         Map<String, Load> loads = new ConcurrentHashMap<>();
+        Function<String, Optional<Load>> read = Omissions.inherited(name -> load(name, request));
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             for (String name : names) {
-                threads.execute(
-                        () -> {
-                            try {
-                                loads.put(name, request.apply(admin, name));
-                            } catch (WaystationException e) {
-                                LOG.debug(
-                                        "Failed to read the statistics of {}: {}",
-                                        name,
-                                        e.toString());
-                            }
-                        });
+                threads.execute(() -> read.apply(name).ifPresent(load -> loads.put(name, load)));
             }
         }
         return loads;
+    }
+
+    private static Optional<Load> load(String name, Function<String, Load> request) {
+        try {
+            Tracked<Load> load = Omissions.track(() -> request.apply(name));
+            return Optional.of(load.isComplete() ? load.value() : load.value().partial());
+        } catch (WaystationException | ManagementException e) {
+            LOG.debug("Failed to read the statistics of {}: {}", name, e.toString());
+            return Optional.empty();
+        }
     }
 
     public synchronized Waystation client() {

@@ -154,8 +154,10 @@ public final class GroupReader {
 
     private Map<String, List<String>> routedAddresses() {
         Map<String, List<String>> addresses = new TreeMap<>();
-        for (BrokerData broker : cluster.admin().cluster().brokers().values()) {
-            addresses.put(broker.brokerName(), List.copyOf(broker.addresses().values()));
+        for (BrokerData broker : cluster.brokerGroups().routes().values()) {
+            if (!broker.addresses().isEmpty()) {
+                addresses.put(broker.brokerName(), List.copyOf(broker.addresses().values()));
+            }
         }
         return addresses;
     }

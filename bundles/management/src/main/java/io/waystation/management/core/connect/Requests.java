@@ -19,6 +19,8 @@ public final class Requests {
      * the first failure.
      */
     public static <T, R> List<R> map(Collection<T> inputs, Function<T, R> request) {
-        return inputs.stream().gather(Gatherers.mapConcurrent(CONCURRENCY, request)).toList();
+        return inputs.stream()
+                .gather(Gatherers.mapConcurrent(CONCURRENCY, Omissions.inherited(request)))
+                .toList();
     }
 }

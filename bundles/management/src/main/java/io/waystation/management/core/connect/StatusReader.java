@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 import java.util.List;
 import java.util.Map;
 
-/** Lists the broker groups from the name servers and fetches each master's status. Thread-safe. */
+/** Lists the broker groups and fetches each master's status. Thread-safe. */
 public final class StatusReader {
 
     private static final Logger LOG = LoggerFactory.getLogger(StatusReader.class);
@@ -23,7 +23,7 @@ public final class StatusReader {
     public static ClusterStatus read(Cluster cluster) {
         Admin admin = cluster.admin();
         List<Group> groups =
-                Requests.map(admin.cluster().brokers().values(), broker -> read(admin, broker))
+                Requests.map(admin.brokerGroups().routes().values(), broker -> read(admin, broker))
                         .stream()
                         .sorted((a, b) -> a.name().compareTo(b.name()))
                         .toList();

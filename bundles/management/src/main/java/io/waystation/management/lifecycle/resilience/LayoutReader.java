@@ -1,5 +1,6 @@
 package io.waystation.management.lifecycle.resilience;
 
+import io.waystation.client.Settings;
 import io.waystation.client.WaystationException;
 import io.waystation.controller.Configuration;
 import io.waystation.controller.ControllerState;
@@ -12,6 +13,8 @@ import io.waystation.management.cluster.MasterBalance;
 import io.waystation.management.core.connect.BrokerGroup;
 import io.waystation.management.core.connect.Cluster;
 import io.waystation.management.core.connect.GroupReader;
+import io.waystation.management.core.connect.Omissions;
+import io.waystation.management.core.connect.Omissions.Tracked;
 import io.waystation.management.core.connect.Replica;
 import io.waystation.management.core.connect.ReplicaFacts;
 import io.waystation.management.core.feature.LocalNode;
@@ -30,6 +33,7 @@ import io.waystation.spi.route.ClientZones;
 import io.waystation.spi.text.Text;
 import io.waystation.spi.topology.NodeInfo;
 import io.waystation.wire.body.BrokerData;
+import io.waystation.wire.body.TopicConfig;
 
 import java.util.List;
 import java.util.Map;
@@ -104,10 +108,14 @@ public final class LayoutReader {
             return ClientCheck.UNKNOWN;
         }
         try {
+            Tracked<Settings<TopicConfig>> topics = Omissions.track(cluster::topicSettings);
+            if (!topics.isComplete()) {
+                return ClientCheck.UNKNOWN;
+            }
             return new ClientCheck(
                             layout,
                             masters,
-                            ClientCheck.placements(masters, cluster.topicSettings()::at),
+                            ClientCheck.placements(masters, topics.value()::at),
                             balancedGroups())
                     .findings(view.state().configuration().failureDetectionMs());
         } catch (WaystationException noResponse) {
@@ -116,7 +124,7 @@ public final class LayoutReader {
     }
 
     private Set<String> balancedGroups() {
-        return cluster.admin().cluster().brokers().values().stream()
+        return cluster.brokerGroups().routes().values().stream()
                 .filter(group -> group.publishedAddress() != null)
                 .map(BrokerData::brokerName)
                 .collect(Collectors.toSet());

@@ -98,6 +98,15 @@ final class DecommissionPlanner {
         }
         if (group.master().isEmpty()) {
             obstacles.add(Rejection.NO_MASTER.text(group.name()));
+        } else if (group.inSyncNodes().isEmpty()) {
+            // The controller keeps a master on record for which it has no successor.
+            obstacles.add(
+                    Text.of(
+                            "DECOMMISSION_NO_COPY",
+                            "No replica that has all messages of broker group {0} is running. Start"
+                                    + " one, or give the messages up with 'waystation broker-group"
+                                    + " delete {0} --force'",
+                            group.name()));
         }
         if (group.knowledge() == BrokerGroup.Knowledge.SELF_ELECTED
                 && group.members().size() == 1) {

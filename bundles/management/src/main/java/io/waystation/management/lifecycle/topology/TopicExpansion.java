@@ -36,7 +36,7 @@ final class TopicExpansion {
             obstacles.add(
                     Text.of("BROKER_GROUP_DRAINING", "Broker group {0} is being deleted", name));
         }
-        Set<String> groups = new TreeSet<>(admin.cluster().brokers().keySet());
+        Set<String> groups = new TreeSet<>(admin.brokerGroups().requireAll().keySet());
         groups.add(name);
         TopicPlacement placement = TopicPlacement.read(admin, jms, groups);
         // A weaker group gets a topic only if it is named.

@@ -12,7 +12,8 @@ import io.waystation.management.Endpoint;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Resource;
 import io.waystation.management.core.connect.Cluster;
-import io.waystation.management.core.connect.TopologyGroups;
+import io.waystation.management.core.connect.Omissions;
+import io.waystation.management.core.connect.Omissions.Tracked;
 import io.waystation.management.messaging.FoundMessage;
 import io.waystation.management.messaging.MessageDraft;
 import io.waystation.management.messaging.Messages;
@@ -35,12 +36,11 @@ import java.util.function.Predicate;
 public final class BulkResend {
     private final ActionContext context;
     private final Cluster cluster;
-    private final TopologyGroups topology;
 
     /**
      * The dead letters of a consumer group, and how many of them are not processed yet.
      *
-     * @param isComplete false if a broker group has no master, so that both are lower bounds
+     * @param isComplete false if a broker group is unknown, so that both are lower bounds
      */
     public record DeadLetterCount(long total, long pending, boolean isComplete) {}
 
@@ -59,10 +59,9 @@ public final class BulkResend {
         boolean update(long scanned, long resent);
     }
 
-    public BulkResend(ActionContext context, Cluster cluster, TopologyGroups topology) {
+    public BulkResend(ActionContext context, Cluster cluster) {
         this.context = context;
         this.cluster = cluster;
-        this.topology = topology;
     }
 
     @Endpoint(
@@ -75,9 +74,10 @@ public final class BulkResend {
                         Messages.SEE_MESSAGES,
                         () -> {
                             DeadLetterMarks marks = new DeadLetterMarks(cluster, group);
-                            long pending = marks.count(marks.pending());
+                            Tracked<Long> pending =
+                                    Omissions.track(() -> marks.count(marks.pending()));
                             return new DeadLetterCount(
-                                    marks.total(), pending, topology.withoutMaster().isEmpty());
+                                    marks.total(), pending.value(), pending.isComplete());
                         });
     }
 
@@ -101,12 +101,11 @@ public final class BulkResend {
                 .apply(
                         Messages.RESEND_MESSAGE,
                         new Change(Names.dlqTopic(group), "", "all pending dead letters"),
-                        () ->
-                                resend(
-                                        DeadLetterSelection.ALL.resolve(marks, topology),
-                                        message -> true,
-                                        marks::markOnce,
-                                        progress));
+                        () -> {
+                            cluster.brokerGroups().requireAll();
+                            return resend(
+                                    marks.pending(), message -> true, marks::markOnce, progress);
+                        });
     }
 
     /**

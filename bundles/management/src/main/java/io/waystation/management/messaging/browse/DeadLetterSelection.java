@@ -1,11 +1,12 @@
 package io.waystation.management.messaging.browse;
 
+import io.waystation.client.GroupCalls;
+import io.waystation.client.GroupTopics;
 import io.waystation.client.ReceivedMessage;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.core.connect.Cluster;
 import io.waystation.management.core.connect.Requests;
-import io.waystation.management.core.connect.TopologyGroups;
 import io.waystation.wire.body.MessageQueue;
 
 import java.util.ArrayList;
@@ -53,9 +54,10 @@ public record DeadLetterSelection(
 
     /**
      * Returns the selected offset ranges, in the order of each queue. Blocks. Fails if a broker
-     * group without a master may hold a selected dead letter that was not found.
+     * group without a master may hold a selected dead letter that was not found; a selection of all
+     * omits such a group.
      */
-    List<QueueRange> resolve(DeadLetterMarks marks, TopologyGroups topology) {
+    List<QueueRange> resolve(DeadLetterMarks marks) {
         int selected = ids.size() + positions.size();
         if (all == (selected > 0)) {
             throw Reason.INVALID.because(
@@ -74,21 +76,17 @@ public record DeadLetterSelection(
                     "Select processed dead letters by id or position to redeliver them again");
         }
         if (all) {
-            topology.requireMasters();
             return marks.pending();
         }
         List<MessageQueue> queues = marks.queues();
         List<QueueRange> letters =
-                new ArrayList<>(Requests.map(positions, each -> at(marks, queues, topology, each)));
-        letters.addAll(Requests.map(ids, id -> newest(marks.cluster(), queues, topology, id)));
+                new ArrayList<>(Requests.map(positions, each -> at(marks, queues, each)));
+        letters.addAll(Requests.map(ids, id -> newest(marks.cluster(), queues, id)));
         return merge(letters);
     }
 
     private static QueueRange at(
-            DeadLetterMarks marks,
-            List<MessageQueue> queues,
-            TopologyGroups topology,
-            String position) {
+            DeadLetterMarks marks, List<MessageQueue> queues, String position) {
         Matcher parts = POSITION.matcher(position);
         if (!parts.matches()) {
             throw Reason.INVALID.because(
@@ -104,13 +102,16 @@ public record DeadLetterSelection(
                 .findFirst()
                 .orElseThrow(
                         () -> {
-                            topology.requireMaster(parts.group(1));
+                            GroupCalls groups = marks.cluster().brokerGroups();
+                            if (groups.routes().containsKey(parts.group(1))) {
+                                groups.await(List.of(parts.group(1)), GroupTopics::responding)
+                                        .complete();
+                            }
                             return missing(position);
                         });
     }
 
-    private static QueueRange newest(
-            Cluster cluster, List<MessageQueue> queues, TopologyGroups topology, String id) {
+    private static QueueRange newest(Cluster cluster, List<MessageQueue> queues, String id) {
         return queues.stream()
                 .limit(1)
                 .flatMap(any -> cluster.admin().messagesById(any.topic(), id).stream())
@@ -120,7 +121,7 @@ public record DeadLetterSelection(
                 .map(letter -> new QueueRange(letter.queue(), letter.offset(), letter.offset() + 1))
                 .orElseThrow(
                         () -> {
-                            topology.requireMasters();
+                            cluster.brokerGroups().confirmAbsent(id);
                             return missing(id);
                         });
     }

@@ -1,5 +1,6 @@
 package io.waystation.management.messaging.browse;
 
+import io.waystation.client.GroupTopics;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
@@ -10,8 +11,8 @@ import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Resource;
 import io.waystation.management.Role;
 import io.waystation.management.core.connect.Cluster;
-import io.waystation.management.core.connect.Requests;
-import io.waystation.management.core.connect.TopologyGroups;
+import io.waystation.management.core.connect.Omissions;
+import io.waystation.management.core.connect.Omissions.Tracked;
 import io.waystation.management.messaging.ConsumerGroups;
 
 import java.util.List;
@@ -31,68 +32,78 @@ public final class DeadLetters {
 
     private final ActionContext context;
     private final Cluster cluster;
-    private final TopologyGroups topology;
 
-    /** The dead letters of a group, and how many of them are not processed yet. */
-    public record GroupCount(String group, long total, long pending) {}
+    /**
+     * The dead letters of a group, and how many of them are not processed yet. Both are lower
+     * bounds unless the count {@code isComplete}.
+     */
+    public record GroupCount(String group, long total, long pending, boolean isComplete) {}
 
     /** The number of pending dead letters that were discarded, or would be. */
     public record Discard(long discarded) {}
 
-    public DeadLetters(ActionContext context, Cluster cluster, TopologyGroups topology) {
-        this.topology = topology;
+    public DeadLetters(ActionContext context, Cluster cluster) {
         this.context = context;
         this.cluster = cluster;
     }
 
-    /**
-     * Returns the groups that have dead letters, by name. It takes one request to each master.
-     *
-     * @throws ManagementException FAILED if a broker group cannot count its share
-     */
+    /** Returns the groups that have dead letters, by name. It takes one request to each master. */
     @Endpoint(
             route = "GET /dead-letters",
             action = "SEE_GROUPS",
             summary = "Counts the dead letters of every consumer group that has any")
     public List<GroupCount> counts() {
         return context.list(
-                ConsumerGroups.SEE_GROUPS,
-                count -> Resource.group(count.group()),
-                () -> {
-                    Map<String, GroupCount> counts = new TreeMap<>();
-                    for (Map<String, String> table : Requests.map(topology.all(), this::count)) {
-                        table.forEach(
-                                (group, text) ->
-                                        counts.merge(group, parse(group, text), DeadLetters::sum));
-                    }
-                    return counts.values().stream().filter(count -> count.total() > 0).toList();
-                });
+                ConsumerGroups.SEE_GROUPS, count -> Resource.group(count.group()), this::countAll);
     }
 
-    private Map<String, String> count(String brokerGroup) {
-        return cluster.request(
-                brokerGroup, master -> master.countDeadLetters(Cluster.CONSOLE_GROUP));
+    private List<GroupCount> countAll() {
+        Tracked<Map<String, Map<String, String>>> tables =
+                Omissions.track(() -> cluster.brokerGroups().query(DeadLetters::count));
+        Map<String, GroupCount> counts = new TreeMap<>();
+        for (Map<String, String> table : tables.value().values()) {
+            table.forEach(
+                    (group, text) ->
+                            counts.merge(
+                                    group,
+                                    parse(group, text, tables.isComplete()),
+                                    DeadLetters::sum));
+        }
+        return counts.values().stream().filter(count -> count.total() > 0).toList();
+    }
+
+    private static Map<String, String> count(GroupTopics master) {
+        return Cluster.request(master, each -> each.countDeadLetters(Cluster.CONSOLE_GROUP));
     }
 
     private RedeliveryRun prepare(String group, DeadLetterSelection selection) {
-        return new RedeliveryRun(marks(group), selection, topology);
+        DeadLetterMarks marks = marks(group, selection);
+        if (selection.all()) {
+            cluster.brokerGroups().requireAll();
+        }
+        return new RedeliveryRun(marks, selection);
     }
 
-    private DeadLetterMarks marks(String group) {
+    private DeadLetterMarks marks(String group, DeadLetterSelection selection) {
+        if (selection.positions().isEmpty()) {
+            cluster.awaitMasters();
+        }
         if (cluster.groups().stream().noneMatch(each -> each.name().equals(group))) {
-            topology.confirmAbsent(group);
+            cluster.brokerGroups().confirmAbsent(group);
             throw ManagementException.notFound("group", group);
         }
         return new DeadLetterMarks(cluster, group);
     }
 
-    private static GroupCount parse(String group, String text) {
+    private static GroupCount parse(String group, String text, boolean isComplete) {
         String[] numbers = text.split(" ", -1);
-        return new GroupCount(group, Long.parseLong(numbers[0]), Long.parseLong(numbers[1]));
+        return new GroupCount(
+                group, Long.parseLong(numbers[0]), Long.parseLong(numbers[1]), isComplete);
     }
 
     private static GroupCount sum(GroupCount one, GroupCount other) {
-        return new GroupCount(one.group, one.total + other.total, one.pending + other.pending);
+        return new GroupCount(
+                one.group, one.total + other.total, one.pending + other.pending, one.isComplete);
     }
 
     /** Returns what {@link #redeliver} would do now. */
@@ -149,8 +160,8 @@ public final class DeadLetters {
     }
 
     private Discard discard(String group, DeadLetterSelection selection, boolean isPreview) {
-        DeadLetterMarks marks = marks(group);
-        List<QueueRange> pending = marks.pendingIn(selection.resolve(marks, topology));
+        DeadLetterMarks marks = marks(group, selection);
+        List<QueueRange> pending = marks.pendingIn(selection.resolve(marks));
         Discard result = new Discard(marks.count(pending));
         if (!isPreview && !pending.stream().allMatch(marks::mark)) {
             throw Reason.CONFLICT.because(

@@ -13,7 +13,6 @@ import io.waystation.management.Resource;
 import io.waystation.management.core.connect.Cluster;
 import io.waystation.management.core.connect.ConsumerGroup;
 import io.waystation.management.core.connect.Requests;
-import io.waystation.management.core.connect.TopologyGroups;
 import io.waystation.management.messaging.FoundMessage;
 import io.waystation.management.messaging.Messages;
 import io.waystation.management.messaging.Topics;
@@ -41,7 +40,6 @@ public final class MessageBrowser {
 
     private final ActionContext context;
     private final Cluster cluster;
-    private final TopologyGroups topology;
 
     /**
      * A query resolved to fixed offsets, so that new messages do not shift its pages.
@@ -75,10 +73,9 @@ public final class MessageBrowser {
         }
     }
 
-    public MessageBrowser(ActionContext context, Cluster cluster, TopologyGroups topology) {
+    public MessageBrowser(ActionContext context, Cluster cluster) {
         this.context = context;
         this.cluster = cluster;
-        this.topology = topology;
     }
 
     @Endpoint(
@@ -123,7 +120,7 @@ public final class MessageBrowser {
     private boolean exists(String topic) {
         boolean exists = cluster.hasTopic(topic);
         if (!exists && !Names.isDlqTopic(topic)) {
-            throw topology.absent(Rejection.NO_TOPIC, topic);
+            throw cluster.absent(Rejection.NO_TOPIC, topic);
         }
         return exists;
     }
@@ -214,7 +211,7 @@ public final class MessageBrowser {
                                     query,
                                     resendMarks(query.topic()))
                             .page(QueueRange.decode(query.topic(), cursor), limit)
-                            .omitting(topology.withoutMaster());
+                            .omitting(cluster.groupsWithoutMaster());
                 });
     }
 

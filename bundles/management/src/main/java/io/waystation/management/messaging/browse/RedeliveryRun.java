@@ -5,7 +5,6 @@ import io.waystation.management.ClientErrors;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.core.connect.Cluster;
-import io.waystation.management.core.connect.TopologyGroups;
 import io.waystation.spi.text.Text;
 import io.waystation.wire.ResponseCode;
 import io.waystation.wire.body.MessageQueue;
@@ -36,11 +35,11 @@ final class RedeliveryRun {
     /** The numbers of messages, by route and original topic as the masters name them. */
     private final Map<String, Long> counts = new TreeMap<>();
 
-    RedeliveryRun(DeadLetterMarks marks, DeadLetterSelection selection, TopologyGroups topology) {
+    RedeliveryRun(DeadLetterMarks marks, DeadLetterSelection selection) {
         this.marks = marks;
         this.group = marks.group();
         this.selection = selection;
-        List<QueueRange> chosen = selection.resolve(marks, topology);
+        List<QueueRange> chosen = selection.resolve(marks);
         List<QueueRange> pending = marks.pendingIn(chosen);
         ranges = selection.again() ? chosen : pending;
         selected = marks.count(chosen);

@@ -1,6 +1,5 @@
 package io.waystation.management.messaging.definitions;
 
-import io.waystation.client.Admin;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Body;
@@ -11,7 +10,6 @@ import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Rejection;
 import io.waystation.management.Role;
-import io.waystation.management.cluster.BrokerGroups;
 import io.waystation.management.cluster.Polling;
 import io.waystation.management.core.connect.Cluster;
 import io.waystation.management.core.input.InputBudget;
@@ -73,19 +71,13 @@ public final class Definitions {
     private final Cluster cluster;
     private final ClusterFeatures features;
     private final Owners owners;
-    private final BrokerGroups brokerGroups;
 
     public Definitions(
-            ActionContext context,
-            Cluster cluster,
-            ClusterFeatures features,
-            Owners owners,
-            BrokerGroups brokerGroups) {
+            ActionContext context, Cluster cluster, ClusterFeatures features, Owners owners) {
         this.context = context;
         this.cluster = cluster;
         this.features = features;
         this.owners = owners;
-        this.brokerGroups = brokerGroups;
     }
 
     /** Returns the file. A comment replaces a section that the user may not read. */
@@ -255,7 +247,6 @@ public final class Definitions {
                     Reason.CONFLICT, features.obstacle(FeatureLevel.V3, "A definitions file"));
         }
         // The objects of a group that cannot be asked would seem not to exist.
-        Admin admin = cluster.admin();
-        brokerGroups.list().forEach(group -> admin.topicsOf(group.name()));
+        cluster.brokerGroups().requireAll();
     }
 }

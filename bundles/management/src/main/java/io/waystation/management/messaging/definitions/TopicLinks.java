@@ -1,6 +1,6 @@
 package io.waystation.management.messaging.definitions;
 
-import io.waystation.client.Admin;
+import io.waystation.client.GroupTopics;
 import io.waystation.management.ClientErrors;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
@@ -38,9 +38,8 @@ final class TopicLinks {
                     Reason.INVALID, ClientErrors.text(LinkErrors.alreadyLinked(topic)));
         }
         String home = homeGroup();
-        Admin admin = cluster.admin();
-        for (String group : admin.cluster().brokers().keySet()) {
-            if (!group.equals(home) && admin.topicsOf(group).find(topic).isPresent()) {
+        for (GroupTopics group : cluster.brokerGroups().requireAll().values()) {
+            if (!group.name().equals(home) && group.find(topic).isPresent()) {
                 throw Reason.INVALID.because(
                         "LINK_TOPIC_NOT_AT_HOME",
                         "A linked topic must exist only on the JMS home group; run 'waystation"

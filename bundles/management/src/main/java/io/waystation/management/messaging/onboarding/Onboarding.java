@@ -77,7 +77,7 @@ public final class Onboarding {
             throw Rejection.ALREADY_EXISTS.exception(name).at("name");
         }
         boolean needsGroup = application.usesTopic() && application.receives();
-        if (needsGroup && isInUse(name)) {
+        if (needsGroup && groups.isInUse(name)) {
             throw Reason.CONFLICT
                     .because(
                             "APPLICATION_GROUP_IN_USE",
@@ -97,11 +97,6 @@ public final class Onboarding {
         }
         users.add(application.user(), program.secretKey());
         return program;
-    }
-
-    private boolean isInUse(String group) {
-        return groups.find(group).isPresent()
-                && !(groups.progress(group).isEmpty() && groups.members(group).isEmpty());
     }
 
     @Endpoint(

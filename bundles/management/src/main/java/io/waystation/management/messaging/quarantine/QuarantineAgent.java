@@ -141,7 +141,7 @@ public final class QuarantineAgent {
     }
 
     private boolean exists(String group) {
-        return cluster.admin().cluster().brokers().containsKey(group)
+        return cluster.brokerGroups().routes().containsKey(group)
                 || topology.current().groups().containsKey(new GroupName(group));
     }
 

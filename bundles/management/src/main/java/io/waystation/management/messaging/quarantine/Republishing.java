@@ -1,6 +1,7 @@
 package io.waystation.management.messaging.quarantine;
 
 import io.waystation.client.Admin;
+import io.waystation.client.GroupTopics;
 import io.waystation.client.WaystationException;
 import io.waystation.management.ClientErrors;
 import io.waystation.management.ManagementException.Reason;
@@ -219,7 +220,7 @@ final class Republishing extends QuarantineScan {
         Stream<String> groups =
                 topics.containsKey(topic)
                         ? admin.topicStats(topic).keySet().stream().map(MessageQueue::brokerName)
-                        : admin.cluster().brokers().keySet().stream();
+                        : admin.brokerGroups().query(GroupTopics::responding).keySet().stream();
         return groups.sorted().findFirst().orElse(from.group);
     }
 }

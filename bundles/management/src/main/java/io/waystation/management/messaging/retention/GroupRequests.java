@@ -1,5 +1,6 @@
 package io.waystation.management.messaging.retention;
 
+import io.waystation.client.GroupTopics;
 import io.waystation.client.WaystationException;
 import io.waystation.management.ClientErrors;
 import io.waystation.management.ManagementException;
@@ -8,9 +9,9 @@ import io.waystation.management.Rejection;
 import io.waystation.management.core.connect.BrokerGroup;
 import io.waystation.management.core.connect.Cluster;
 import io.waystation.management.core.connect.GroupReader;
+import io.waystation.management.core.connect.Omissions;
 import io.waystation.spi.replication.GroupOptions;
 import io.waystation.spi.settings.data.DataSetting;
-import io.waystation.wire.body.BrokerData;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -26,22 +27,17 @@ public record GroupRequests(Cluster cluster, GroupReader groups) {
 
     /** Returns the address of every group's master, by group, or fails if one has none. */
     Map<String, String> masters() {
-        Map<String, BrokerData> routes = cluster.admin().cluster().brokers();
+        return addresses(cluster.brokerGroups().requireAll());
+    }
+
+    /** Returns the addresses of the masters that respond, for a command that omits the others. */
+    Map<String, String> respondingMasters() {
+        return addresses(cluster.awaitMasters());
+    }
+
+    private static Map<String, String> addresses(Map<String, GroupTopics> groups) {
         Map<String, String> masters = new TreeMap<>();
-        for (BrokerGroup group : groups.read().groups()) {
-            BrokerData route = routes.get(group.name());
-            String master = route == null ? null : route.addresses().get(0L);
-            if (master == null) {
-                throw Reason.FAILED.because(
-                        "NO_WRITABLE_MASTER",
-                        "Broker group {0} has no master that accepts changes",
-                        group.name());
-            }
-            masters.put(group.name(), master);
-        }
-        if (masters.isEmpty()) {
-            throw Reason.FAILED.because("NO_GROUP_RUNNING", "No broker group is running");
-        }
+        groups.forEach((name, group) -> masters.put(name, group.master()));
         return masters;
     }
 
@@ -95,9 +91,10 @@ public record GroupRequests(Cluster cluster, GroupReader groups) {
         }
     }
 
-    /** Checks that a request has the log positions of its preview, by broker group. */
-    static void requirePositions(Map<String, Long> positions, Set<String> groups) {
-        if (!positions.keySet().equals(groups)
+    /** Checks that a request has the log positions of its preview, for each group that responds. */
+    void requirePositions(Map<String, Long> positions, Set<String> responding) {
+        if (!positions.keySet().containsAll(responding)
+                || !cluster.brokerGroups().routes().keySet().containsAll(positions.keySet())
                 || positions.values().stream().anyMatch(each -> each == null || each < 0)) {
             throw Reason.INVALID
                     .because(
@@ -136,6 +133,7 @@ public record GroupRequests(Cluster cluster, GroupReader groups) {
                         .forEach((pattern, text) -> policies.put(pattern, DataSetting.parse(text)));
             } catch (WaystationException | ManagementException e) {
                 problems.add(String.valueOf(e.getMessage()));
+                Omissions.add(group.name());
             }
         }
         if (problems.size() == byGroup.size()) {

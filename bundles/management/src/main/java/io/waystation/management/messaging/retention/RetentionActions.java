@@ -100,7 +100,7 @@ public final class RetentionActions {
 
     private RetentionReport request(String group, String action, long position) {
         Admin admin = cluster.admin();
-        BrokerData broker = admin.cluster().brokers().get(group);
+        BrokerData broker = admin.brokerGroups().routes().get(group);
         if (broker == null) {
             throw Rejection.NO_BROKER_GROUP.exception(group);
         }

@@ -6,6 +6,8 @@ import io.waystation.management.Endpoint;
 import io.waystation.management.Resource;
 import io.waystation.management.core.connect.Cluster;
 import io.waystation.management.core.connect.GroupReader;
+import io.waystation.management.core.connect.Omissions;
+import io.waystation.management.core.connect.Omissions.Tracked;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -39,7 +41,8 @@ public final class ScheduledMessages {
     /**
      * The scheduled messages of a topic in all broker groups.
      *
-     * @param isCounted false while the figures are lower bounds, shortly after a broker's start
+     * @param isCounted false while the figures are lower bounds, because a broker group is unknown
+     *     or has just started
      * @param listed up to {@link #LISTED_MAX} of each broker group, the first sent first
      * @param positions the end of each broker group's log, beyond which nothing is discarded
      */
@@ -70,10 +73,11 @@ public final class ScheduledMessages {
     private Listing read(String topic) {
         long messages = 0;
         long bytes = 0;
-        boolean isCounted = true;
         List<Message> listed = new ArrayList<>();
         Map<String, Long> positions = new TreeMap<>();
-        for (Map.Entry<String, String> master : requests.masters().entrySet()) {
+        Tracked<Map<String, String>> masters = Omissions.track(requests::respondingMasters);
+        boolean isCounted = masters.isComplete();
+        for (Map.Entry<String, String> master : masters.value().entrySet()) {
             Map<String, String> first = step(master, "listScheduled", topic, 0, Long.MAX_VALUE);
             messages += number(first, "total");
             bytes += number(first, "totalBytes");
@@ -135,8 +139,8 @@ public final class ScheduledMessages {
     }
 
     private Discarded discardBefore(String topic, Map<String, Long> positions) {
-        Map<String, String> masters = requests.masters();
-        GroupRequests.requirePositions(positions, masters.keySet());
+        Map<String, String> masters = requests.respondingMasters();
+        requests.requirePositions(positions, masters.keySet());
         long messages = 0;
         long bytes = 0;
         for (Map.Entry<String, String> master : masters.entrySet()) {

@@ -8,6 +8,7 @@ import io.waystation.management.Resource;
 import io.waystation.management.core.connect.BrokerGroup;
 import io.waystation.management.core.connect.Cluster;
 import io.waystation.management.core.connect.GroupReader;
+import io.waystation.management.core.connect.Omissions;
 import io.waystation.management.core.connect.Requests;
 import io.waystation.management.messaging.Topics;
 import io.waystation.spi.WaystationException;
@@ -102,6 +103,7 @@ public final class TopicRemovals {
     }
 
     private static OfGroup unknown(BrokerGroup group, Text cause) {
+        Omissions.add(group.name());
         Text problem =
                 Text.of(
                         "REMOVALS_UNKNOWN",

@@ -119,7 +119,7 @@ public final class TopicRetentionActions {
             summary = "Returns what a purge would delete")
     public RetentionEffect previewPurge(String topic) {
         return context.on(Resource.topic(topic))
-                .preview(PURGE_TOPIC, () -> previewPurge(topic, masters()))
+                .preview(PURGE_TOPIC, () -> previewPurge(topic, purgedMasters()))
                 .restrictedTo(context.permitted(ConsumerGroups.SEE_GROUPS));
     }
 
@@ -138,9 +138,9 @@ public final class TopicRetentionActions {
                         PURGE_TOPIC,
                         new Change(topic, "", "before " + positions),
                         () -> {
-                            Map<String, String> masters = masters();
+                            Map<String, String> masters = purgedMasters();
                             Map<String, Long> ends = previewPurge(topic, masters).positions();
-                            GroupRequests.requirePositions(positions, ends.keySet());
+                            requests.requirePositions(positions, ends.keySet());
                             return requests.send(
                                     masters,
                                     "purge",
@@ -160,7 +160,7 @@ public final class TopicRetentionActions {
         RetentionEffect effect =
                 requests.send(masters, "previewPurge", _ -> Map.of("topic", topic));
         if (effect.topics() == 0) {
-            throw Rejection.UNKNOWN_TOPIC.exception(topic);
+            throw requests.cluster().absent(Rejection.UNKNOWN_TOPIC, topic);
         }
         return effect;
     }
@@ -224,7 +224,8 @@ public final class TopicRetentionActions {
 
     private RetentionEffect store(
             List<TopicPolicy> policies, PolicyEdits edits, boolean isPreview, boolean acceptsLoss) {
-        Map<String, String> masters = masters();
+        requireLevel4();
+        Map<String, String> masters = requests.masters();
         Map<String, String> fields = request(policies, edits);
         String subject = policies.size() == 1 ? "Policy" : "Policies";
         RetentionEffect effect = requests.send(masters, "preview" + subject, _ -> fields);
@@ -283,12 +284,17 @@ public final class TopicRetentionActions {
         return TopicPolicy.parse(before.pattern(), "");
     }
 
-    private Map<String, String> masters() {
+    /** A purge frees space, so it must not wait for a broker group that is down. */
+    private Map<String, String> purgedMasters() {
+        requireLevel4();
+        return requests.respondingMasters();
+    }
+
+    private void requireLevel4() {
         if (!features.isEnabled(FeatureLevel.V4)) {
             throw new ManagementException(
                     Reason.CONFLICT, features.obstacle(FeatureLevel.V4, "A topic policy or purge"));
         }
-        return requests.masters();
     }
 
     private Map<String, Map<String, DataSetting>> stored() {

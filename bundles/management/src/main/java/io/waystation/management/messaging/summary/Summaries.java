@@ -10,8 +10,8 @@ import io.waystation.management.Resource;
 import io.waystation.management.core.connect.BrokerGroup;
 import io.waystation.management.core.connect.Cluster;
 import io.waystation.management.core.connect.GroupReader;
+import io.waystation.management.core.connect.Omissions;
 import io.waystation.management.core.connect.Requests;
-import io.waystation.management.core.connect.TopologyGroups;
 import io.waystation.management.messaging.ConsumerGroups;
 import io.waystation.management.messaging.Topics;
 import io.waystation.management.messaging.browse.BulkResend;
@@ -30,7 +30,6 @@ import java.util.TreeMap;
 public final class Summaries {
     private final ActionContext context;
     private final Cluster cluster;
-    private final TopologyGroups topology;
     private final GroupRequests requests;
     private final ConsumerGroups groups;
     private final BulkResend resends;
@@ -55,13 +54,11 @@ public final class Summaries {
     public Summaries(
             ActionContext context,
             Cluster cluster,
-            TopologyGroups topology,
             GroupReader reader,
             ConsumerGroups groups,
             BulkResend resends) {
         this.context = context;
         this.cluster = cluster;
-        this.topology = topology;
         this.groups = groups;
         this.resends = resends;
         requests = new GroupRequests(cluster, reader);
@@ -77,7 +74,7 @@ public final class Summaries {
                         Topics.SEE_TOPICS,
                         () -> {
                             if (!cluster.hasTopic(topic)) {
-                                throw topology.absent(Rejection.NO_TOPIC, topic);
+                                throw cluster.absent(Rejection.NO_TOPIC, topic);
                             }
                             return read(topic);
                         });
@@ -86,7 +83,12 @@ public final class Summaries {
     /** Returns whether a topic could be moved between broker groups. */
     public boolean hasSeveralBrokerGroups() {
         return context.filtered()
-                .read(Topics.SEE_TOPICS, () -> cluster.admin().cluster().brokers().size() > 1);
+                .read(Topics.SEE_TOPICS, () -> cluster.brokerGroups().routes().size() > 1);
+    }
+
+    /** Returns the broker groups whose topics, consumer groups and messages are unknown now. */
+    public List<String> unknownBrokerGroups() {
+        return context.filtered().read(Topics.SEE_TOPICS, cluster::groupsWithoutMaster);
     }
 
     /** Counts what {@link Topics#delete} would discard. */
@@ -159,6 +161,7 @@ public final class Summaries {
     }
 
     private static Response unknown(BrokerGroup group, Text cause) {
+        Omissions.add(group.name());
         Text problem =
                 Text.of(
                         "TOPIC_SUMMARY_UNKNOWN",

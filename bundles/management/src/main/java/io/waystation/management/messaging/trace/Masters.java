@@ -4,6 +4,7 @@ import io.waystation.client.Admin;
 import io.waystation.client.GroupMessages;
 import io.waystation.client.ReceivedMessage;
 import io.waystation.client.WaystationException;
+import io.waystation.management.core.connect.Omissions;
 import io.waystation.management.core.connect.Requests;
 import io.waystation.management.messaging.trace.TraceResult.Gap;
 import io.waystation.wire.body.BrokerData;
@@ -14,7 +15,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -48,20 +48,15 @@ final class Masters {
     private final Map<List<String>, Map<MessageQueue, ConsumeOffset>> offsets =
             new ConcurrentHashMap<>();
 
-    /**
-     * Finds the masters.
-     *
-     * @param expected the broker groups of the topology; name servers omit one whose nodes are down
-     */
-    Masters(Admin admin, Collection<String> expected) {
+    /** Finds the masters. */
+    Masters(Admin admin) {
         topics = new HashSet<>(admin.topics());
-        Set<String> missing = new HashSet<>(expected);
-        for (BrokerData group : admin.cluster().brokers().values()) {
-            missing.add(group.brokerName());
-            admin.messagesOf(group).ifPresent(master -> masters.put(group.brokerName(), master));
+        for (BrokerData group : admin.brokerGroups().routes().values()) {
+            admin.messagesOf(group)
+                    .ifPresentOrElse(
+                            master -> masters.put(group.brokerName(), master),
+                            () -> note(Gap.Kind.UNREACHABLE.of(group.brokerName())));
         }
-        missing.removeAll(masters.keySet());
-        missing.forEach(name -> note(Gap.Kind.UNREACHABLE.of(name)));
     }
 
     Set<String> names() {
@@ -183,6 +178,9 @@ final class Masters {
 
     void note(Gap gap) {
         gaps.add(gap);
+        if (gap.kind() == Gap.Kind.UNREACHABLE) {
+            Omissions.add(gap.subject());
+        }
     }
 
     List<Gap> gaps() {

@@ -7,7 +7,6 @@ import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Resource;
 import io.waystation.management.core.connect.Cluster;
-import io.waystation.management.core.connect.TopologyGroups;
 import io.waystation.management.messaging.Messages;
 import io.waystation.wire.message.Names;
 
@@ -21,12 +20,10 @@ public final class Traces {
 
     private final ActionContext context;
     private final Cluster cluster;
-    private final TopologyGroups groups;
 
-    public Traces(ActionContext context, Cluster cluster, TopologyGroups groups) {
+    public Traces(ActionContext context, Cluster cluster) {
         this.context = context;
         this.cluster = cluster;
-        this.groups = groups;
     }
 
     /**
@@ -64,7 +61,7 @@ public final class Traces {
         if (problem != null) {
             throw new ManagementException(Reason.INVALID, problem);
         }
-        TraceSearch search = new TraceSearch(new Masters(cluster.admin(), groups.names()), topic);
+        TraceSearch search = new TraceSearch(new Masters(cluster.admin()), topic);
         return key.isEmpty() ? search.byId(id) : search.byKey(key);
     }
 
@@ -75,7 +72,7 @@ public final class Traces {
     /**
      * Returns a message's state in each consumer group.
      *
-     * @throws ManagementException FAILED if a broker group does not respond
+     * @throws ManagementException FAILED if the message may be in a group that does not respond
      */
     @Endpoint(
             route = "GET /messages/{name}/{id}/deliveries",
@@ -84,7 +81,7 @@ public final class Traces {
     public List<Delivery> deliveries(String name, String id) {
         TraceResult result = trace(name, id, "");
         for (TraceResult.Gap gap : result.gaps()) {
-            if (gap.kind() == TraceResult.Gap.Kind.UNREACHABLE) {
+            if (result.messages().isEmpty() && gap.kind() == TraceResult.Gap.Kind.UNREACHABLE) {
                 throw new ManagementException(Reason.FAILED, gap.message());
             }
         }

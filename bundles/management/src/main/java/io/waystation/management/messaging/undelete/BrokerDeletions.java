@@ -1,18 +1,13 @@
 package io.waystation.management.messaging.undelete;
 
-import io.waystation.client.WaystationException;
+import io.waystation.client.GroupTopics;
 import io.waystation.management.core.connect.Cluster;
-import io.waystation.management.core.connect.Requests;
-import io.waystation.management.core.connect.TopologyGroups;
-import io.waystation.wire.ResponseCode;
-import io.waystation.wire.body.BrokerData;
 
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
@@ -20,7 +15,7 @@ import java.util.concurrent.TimeUnit;
  * The deleted topics and consumer groups of all broker groups. Each broker group records its own
  * part, and tools such as {@code mqadmin} send no common id, so parts are matched by name and time.
  */
-record BrokerDeletions(Cluster cluster, TopologyGroups topology) implements DeletionSource {
+record BrokerDeletions(Cluster cluster) implements DeletionSource {
 
     private static final String WINDOW = "windowMs";
     private static final long PART_DISTANCE_MS_MAX = TimeUnit.MINUTES.toMillis(1);
@@ -28,10 +23,7 @@ record BrokerDeletions(Cluster cluster, TopologyGroups topology) implements Dele
 
     @Override
     public long windowMs() {
-        // A deletion reaches only the groups that have a master.
-        Map<String, BrokerData> groups = new TreeMap<>(cluster.admin().cluster().brokers());
-        groups.values().removeIf(group -> !group.addresses().containsKey(0L));
-        return Requests.map(groups.keySet(), this::table).stream()
+        return cluster.brokerGroups().query(BrokerDeletions::table).values().stream()
                 .mapToLong(table -> Long.parseLong(table.getOrDefault(WINDOW, "0")))
                 .min()
                 .orElse(0);
@@ -39,10 +31,9 @@ record BrokerDeletions(Cluster cluster, TopologyGroups topology) implements Dele
 
     @Override
     public List<DeletedObject> list() {
-        Set<String> groups = topology.all();
         Comparator<DeletedObject> byTime = Comparator.comparingLong(DeletedObject::deletedAtMs);
         Map<String, List<DeletedObject>> byName = new TreeMap<>();
-        Requests.map(groups, this::parts).stream()
+        cluster.brokerGroups().query(BrokerDeletions::parts).values().stream()
                 .flatMap(List::stream)
                 .sorted(byTime)
                 .forEach(
@@ -57,12 +48,20 @@ record BrokerDeletions(Cluster cluster, TopologyGroups topology) implements Dele
 
     @Override
     public void undelete(DeletedObject deleted) {
+        Map<String, Long> positions = new TreeMap<>();
         for (String id : deleted.partIds()) {
             int colon = id.lastIndexOf(':');
-            cluster.admin()
-                    .topicsOf(id.substring(0, colon))
-                    .undelete(Long.parseLong(id.substring(colon + 1)));
+            positions.put(id.substring(0, colon), Long.parseLong(id.substring(colon + 1)));
         }
+        cluster.brokerGroups()
+                .change(
+                        positions.keySet(),
+                        group -> group.undelete(positions.getOrDefault(group.name(), 0L)));
+    }
+
+    @Override
+    public void requireComplete() {
+        cluster.brokerGroups().requireAll();
     }
 
     private static void add(DeletedObject part, List<DeletedObject> ofName) {
@@ -75,10 +74,10 @@ record BrokerDeletions(Cluster cluster, TopologyGroups topology) implements Dele
         ofName.add(continuesLast ? ofName.removeLast().plus(part) : part);
     }
 
-    private List<DeletedObject> parts(String group) {
+    private static List<DeletedObject> parts(GroupTopics group) {
         return table(group).entrySet().stream()
                 .filter(row -> !row.getKey().equals(WINDOW))
-                .map(row -> parse(group, row.getKey(), row.getValue().split(" ", FIELDS)))
+                .map(row -> parse(group.name(), row.getKey(), row.getValue().split(" ", FIELDS)))
                 .toList();
     }
 
@@ -99,15 +98,8 @@ record BrokerDeletions(Cluster cluster, TopologyGroups topology) implements Dele
                 fields[7]);
     }
 
-    private Map<String, String> table(String group) {
-        try {
-            return cluster.admin().topicsOf(group).deleted();
-        } catch (WaystationException e) {
-            if (e.responseCode() != ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
-                throw e;
-            }
-            // A master of an earlier release keeps nothing.
-            return Map.of();
-        }
+    /** A master of an earlier release keeps nothing. */
+    private static Map<String, String> table(GroupTopics group) {
+        return Cluster.ifSupported(group, GroupTopics::deleted).orElse(Map.of());
     }
 }

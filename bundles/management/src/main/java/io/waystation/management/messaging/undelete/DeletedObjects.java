@@ -11,7 +11,6 @@ import io.waystation.management.Resource;
 import io.waystation.management.Role;
 import io.waystation.management.cluster.Polling;
 import io.waystation.management.core.connect.Cluster;
-import io.waystation.management.core.connect.TopologyGroups;
 import io.waystation.management.messaging.jms.JmsCalls;
 import io.waystation.management.messaging.undelete.DeletedObject.Kind;
 
@@ -22,8 +21,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Lists and undoes deletions on behalf of one operator. Thread-safe; calls block, and throw a
- * {@link ManagementException} (FAILED) if a broker group that could have a part has no master.
+ * Lists and undoes deletions on behalf of one operator. Thread-safe; calls block. An undelete
+ * throws a {@link ManagementException} (FAILED) if a broker group that could have a part has no
+ * master.
  */
 public final class DeletedObjects {
 
@@ -39,9 +39,9 @@ public final class DeletedObjects {
     /** How long a deletion made now could be undone; 0 if it would be final. */
     public record UndoWindow(long windowMs) {}
 
-    public DeletedObjects(ActionContext context, Cluster cluster, TopologyGroups topology) {
+    public DeletedObjects(ActionContext context, Cluster cluster) {
         this.context = context;
-        brokers = new BrokerDeletions(cluster, topology);
+        brokers = new BrokerDeletions(cluster);
         jms = new JmsDeletions(new JmsCalls(cluster));
     }
 
@@ -79,6 +79,7 @@ public final class DeletedObjects {
                         UNDELETE,
                         new Change(name, "", (kind + " " + id).strip()),
                         () -> {
+                            source(kind).requireComplete();
                             DeletedObject deleted = find(kind, name, id);
                             source(kind).undelete(deleted);
                             return Polling.until(

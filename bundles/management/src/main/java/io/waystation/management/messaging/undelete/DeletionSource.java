@@ -13,4 +13,7 @@ interface DeletionSource {
 
     /** Starts to undo a deletion. */
     void undelete(DeletedObject deleted);
+
+    /** Fails if {@link #list} would omit a part of a deletion. */
+    default void requireComplete() {}
 }

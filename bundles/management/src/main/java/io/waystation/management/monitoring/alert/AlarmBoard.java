@@ -92,15 +92,6 @@ public final class AlarmBoard {
                 && list().stream().noneMatch(isRelevant);
     }
 
-    /** Returns the broker groups that had no master at the last check, sorted by name. */
-    synchronized List<String> groupsWithoutMaster() {
-        return detected.keySet().stream()
-                .filter(cause -> cause.kind().equals("NO_MASTER"))
-                .map(Cause::of)
-                .sorted()
-                .toList();
-    }
-
     /**
      * Returns a test of whether an alarm may still hold: it is active, awaits its second check, or
      * is hidden by another fault.

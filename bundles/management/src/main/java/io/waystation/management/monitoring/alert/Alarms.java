@@ -147,9 +147,4 @@ public final class Alarms {
                                 System.currentTimeMillis(),
                                 alarm -> !alarm.type().concernsApplications()));
     }
-
-    /** Returns the broker groups that had no master at the last check. Totals omit their queues. */
-    public List<String> groupsWithoutMaster() {
-        return context.filtered().read(ClusterStatus.SEE_CLUSTER, board::groupsWithoutMaster);
-    }
 }

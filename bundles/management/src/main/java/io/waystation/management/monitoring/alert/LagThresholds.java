@@ -1,5 +1,7 @@
 package io.waystation.management.monitoring.alert;
 
+import io.waystation.client.Admin;
+import io.waystation.client.UnknownGroups;
 import io.waystation.client.Waystation;
 import io.waystation.client.WaystationException;
 import io.waystation.controller.KeyValues;
@@ -46,7 +48,11 @@ public final class LagThresholds {
 
     private int next;
 
-    private record Lag(long messages, long seconds) {}
+    private record Lag(long messages, long seconds) {
+        Lag atLeast(Lag other) {
+            return new Lag(Math.max(messages, other.messages), Math.max(seconds, other.seconds));
+        }
+    }
 
     public LagThresholds(Supplier<Waystation> client, InstantSource clock) {
         this.client = client;
@@ -62,7 +68,12 @@ public final class LagThresholds {
             next = (next + 1) % quotas.size();
             Quota quota = quotas.get(next);
             try {
-                lags.put(quota.key(), measure(quota));
+                UnknownGroups unknown = new UnknownGroups();
+                Lag lag = measure(quota, client.get().admin().reportingTo(unknown));
+                lags.merge(
+                        quota.key(),
+                        lag,
+                        (last, now) -> unknown.isEmpty() ? now : now.atLeast(last));
             } catch (WaystationException | ManagementException e) {
                 LOG.debug("Failed to measure the lag of {}: {}", quota.key(), e.toString());
             }
@@ -75,9 +86,9 @@ public final class LagThresholds {
                 .toList();
     }
 
-    private Lag measure(Quota quota) {
+    private Lag measure(Quota quota, Admin admin) {
         List<Map.Entry<MessageQueue, ConsumeOffset>> lagging =
-                client.get().admin().progress(quota.name()).entrySet().stream()
+                admin.progress(quota.name()).entrySet().stream()
                         .filter(
                                 queue ->
                                         covers(quota, queue.getKey().topic())

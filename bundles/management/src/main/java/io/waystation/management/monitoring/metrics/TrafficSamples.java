@@ -4,8 +4,8 @@ import io.waystation.management.core.connect.BrokerGroup;
 import io.waystation.management.core.connect.Cluster;
 import io.waystation.management.core.connect.ConsumerGroup;
 import io.waystation.management.core.connect.Load;
+import io.waystation.management.core.connect.Omissions;
 import io.waystation.management.core.connect.Topic;
-import io.waystation.wire.body.BrokerData;
 
 import java.time.InstantSource;
 import java.util.HashMap;
@@ -31,8 +31,8 @@ public final class TrafficSamples {
      */
     public void poll(Cluster cluster, List<BrokerGroup> brokerGroups) {
         try {
-            pollLoads(cluster);
-            if (!BrokerGroup.allHaveMasters(brokerGroups) || !areRouted(cluster, brokerGroups)) {
+            List<String> omitted = Omissions.during(() -> pollLoads(cluster));
+            if (!BrokerGroup.allHaveMasters(brokerGroups) || !omitted.isEmpty()) {
                 groups.markPartial();
                 topics.markPartial();
             }
@@ -41,14 +41,6 @@ public final class TrafficSamples {
             topics.invalidate();
             throw e;
         }
-    }
-
-    /** Requests go only to the masters that the name servers list. */
-    private static boolean areRouted(Cluster cluster, List<BrokerGroup> brokerGroups) {
-        Map<String, BrokerData> routes = cluster.admin().cluster().brokers();
-        return brokerGroups.stream()
-                .map(group -> routes.get(group.name()))
-                .allMatch(route -> route != null && route.addresses().containsKey(0L));
     }
 
     private void pollLoads(Cluster cluster) {

@@ -155,7 +155,7 @@ final class TopicCopy {
     }
 
     static void requireUnused(Cluster cluster, String name) {
-        if (cluster.hasTopic(name)) {
+        if (cluster.completeAdmin().topicSettings().containsKey(name)) {
             throw Rejection.ALREADY_EXISTS.exception(name).at("name");
         }
     }

@@ -20,7 +20,6 @@ final class AlarmBoardTest {
         board.update(NOW_MS, Map.of(new Alarm.Cause("NO_MASTER", "g1"), 0L));
         assertEquals(List.of(), board.list());
         assertFalse(board.isClear(NOW_MS, _ -> true), "not confirmed yet");
-        assertEquals(List.of("g1"), board.groupsWithoutMaster());
 
         board.update(NOW_MS + 10_000, Map.of());
         assertTrue(board.isClear(NOW_MS + 20_000, _ -> true));

@@ -1,0 +1,296 @@
+package io.waystation.client;
+
+import io.waystation.wire.CodedMessage;
+import io.waystation.wire.body.BrokerData;
+import io.waystation.wire.body.ClusterInfo;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Sends a request to the master of each broker group, one after another. It covers all groups of
+ * the cluster's topology, including those that are down. RocketMQ's name servers, and those of
+ * Waystation before 1.2.0, report only groups with a running replica.
+ *
+ * <p>A group is <i>unknown</i> if it has no master, or if its master does not respond. Any other
+ * failure, such as a missing permission, is thrown. Thread-safe; all methods block.
+ */
+public final class GroupCalls {
+    /** The longest wait for a master. It exceeds an election at the slowest failure detection. */
+    public static final long ELECTION_MS_MAX = 15_000;
+
+    private static final long RETRY_MS = 200;
+    private static final Long MASTER = 0L;
+
+    private final Admin admin;
+    private final boolean requiresAll;
+    private final @Nullable UnknownGroups report;
+
+    GroupCalls(Admin admin, boolean requiresAll, @Nullable UnknownGroups report) {
+        this.admin = admin;
+        this.requiresAll = requiresAll;
+        this.report = report;
+    }
+
+    /** Returns every group by name. One whose replicas are all down has no addresses. */
+    public SortedMap<String, BrokerData> routes() {
+        return routes(admin.cluster());
+    }
+
+    private static SortedMap<String, BrokerData> routes(ClusterInfo cluster) {
+        SortedMap<String, BrokerData> routes = new TreeMap<>(cluster.brokers());
+        for (String name : cluster.withoutMasterMs().keySet()) {
+            routes.putIfAbsent(name, new BrokerData("", name, Collections.emptyMap(), null));
+        }
+        return routes;
+    }
+
+    /** Sends a request to every group, without waiting for an election. */
+    public <R> GroupOutcomes<R> callAll(Function<GroupTopics, R> request) {
+        return new Round<>(null, request, Wait.NEVER).run();
+    }
+
+    /**
+     * Sends an idempotent request to every group, and repeats it for one that may be electing a
+     * master. It does not wait for a group that has had none for {@link #ELECTION_MS_MAX}.
+     */
+    public <R> GroupOutcomes<R> awaitAll(Function<GroupTopics, R> request) {
+        return new Round<>(null, request, Wait.WHILE_UNKNOWN).run();
+    }
+
+    /** Like {@link #awaitAll}, for some groups. One that does not exist has no master. */
+    public <R> GroupOutcomes<R> await(Collection<String> groups, Function<GroupTopics, R> request) {
+        return new Round<>(groups, request, Wait.WHILE_UNKNOWN).run();
+    }
+
+    /**
+     * Waits through an election, and returns the master of every group.
+     *
+     * @throws WaystationException as {@link GroupOutcomes#complete} does
+     */
+    public SortedMap<String, GroupTopics> requireAll() {
+        return awaitAll(GroupTopics::responding).complete();
+    }
+
+    /**
+     * Returns the responses to a read-only request by group. Unknown groups are treated as the
+     * {@link Admin} says that provided this object.
+     */
+    public <R> SortedMap<String, R> query(Function<GroupTopics, R> request) {
+        if (requiresAll) {
+            return awaitAll(request).complete();
+        }
+        GroupOutcomes<R> outcomes = callAll(request);
+        if (report == null) {
+            outcomes.requireListedMasters();
+        }
+        return known(outcomes);
+    }
+
+    /**
+     * Returns the responses, and {@linkplain Admin#reportingTo reports} the unknown groups.
+     *
+     * @throws WaystationException as {@link GroupOutcomes#complete} does, if no group has responded
+     */
+    public <R> SortedMap<String, R> known(GroupOutcomes<R> outcomes) {
+        if (requiresAll || outcomes.responses().isEmpty()) {
+            return outcomes.complete();
+        }
+        if (report != null) {
+            outcomes.failures().keySet().forEach(report::add);
+        }
+        return outcomes.responses();
+    }
+
+    /** Reports the groups without a master, for a result that only a name server has provided. */
+    public void reportWithoutMaster() {
+        if (report != null) {
+            withoutMaster().forEach(report::add);
+        }
+    }
+
+    private Set<String> withoutMaster() {
+        SortedMap<String, BrokerData> routes = routes();
+        routes.values().removeIf(route -> route.addresses().containsKey(MASTER));
+        return routes.keySet();
+    }
+
+    /**
+     * Checks that a topic, consumer group or message which no master has reported does not exist.
+     *
+     * @throws WaystationException ({@code UNAVAILABLE}) if it may be in an unknown group
+     */
+    public void confirmAbsent(String name) {
+        Set<String> unknown = new TreeSet<>(report == null ? new ArrayList<>() : report.names());
+        unknown.addAll(withoutMaster());
+        if (!unknown.isEmpty()) {
+            throw new WaystationException(
+                    Failure.UNAVAILABLE,
+                    CodedMessage.of(
+                            "EXISTENCE_UNKNOWN",
+                            "{0} was not found, but it may be in a broker group that has no master:"
+                                    + " {1}. Start one of its replicas, and try again",
+                            name,
+                            String.join(", ", unknown)));
+        }
+    }
+
+    /**
+     * Makes an idempotent change in one group after another, and waits through elections. Check
+     * first that all of them respond, so that a group which is down prevents the whole change.
+     *
+     * @throws WaystationException at the first failure, naming the groups that were changed
+     */
+    public void change(Collection<String> groups, Consumer<GroupTopics> step) {
+        List<String> done = new ArrayList<>();
+        for (String group : groups) {
+            try {
+                changeOne(group, step);
+            } catch (WaystationException e) {
+                throw done.isEmpty() ? e : incomplete(done, group, e);
+            }
+            done.add(group);
+        }
+    }
+
+    private void changeOne(String group, Consumer<GroupTopics> step) {
+        Function<GroupTopics, Boolean> request =
+                master -> {
+                    step.accept(master);
+                    return true;
+                };
+        WaystationException failure =
+                new Round<>(Collections.singleton(group), request, Wait.WHILE_UNAVAILABLE)
+                        .run()
+                        .failures()
+                        .get(group);
+        if (failure != null) {
+            throw failure;
+        }
+    }
+
+    private static WaystationException incomplete(
+            List<String> done, String failed, WaystationException cause) {
+        return new WaystationException(
+                cause.failure(),
+                cause.responseCode(),
+                CodedMessage.of(
+                        "CHANGE_INCOMPLETE",
+                        "The change is done in {0}, but has failed in broker group {1}. Repeat it"
+                            + " to complete it. The cause: {2}",
+                        String.join(", ", done),
+                        failed,
+                        cause.codedMessage()),
+                cause);
+    }
+
+    static WaystationException noMaster(String group) {
+        return new WaystationException(
+                Failure.UNAVAILABLE,
+                CodedMessage.of(
+                        "NO_WRITABLE_MASTER",
+                        "Broker group {0} has no master that accepts changes. Start one of its"
+                            + " replicas, or, if it is lost for good, remove it with 'waystation"
+                            + " broker-group delete {0} --force'",
+                        group));
+    }
+
+    private enum Wait {
+        NEVER,
+        /** Only while the request has certainly had no effect. */
+        WHILE_UNAVAILABLE,
+        WHILE_UNKNOWN
+    }
+
+    /** One request to some groups, with its repetitions. */
+    private final class Round<R> {
+        private final @Nullable Collection<String> only;
+        private final Function<GroupTopics, R> request;
+        private final Wait wait;
+        private final SortedMap<String, R> responses = new TreeMap<>();
+        private final SortedMap<String, WaystationException> failures = new TreeMap<>();
+        private final Set<String> withoutMaster = new TreeSet<>();
+
+        Round(@Nullable Collection<String> only, Function<GroupTopics, R> request, Wait wait) {
+            this.only = only;
+            this.request = request;
+            this.wait = wait;
+        }
+
+        GroupOutcomes<R> run() {
+            long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(ELECTION_MS_MAX);
+            while (attempt() && wait != Wait.NEVER && System.nanoTime() - deadlineNs < 0) {
+                pause();
+            }
+            return new GroupOutcomes<>(responses, failures, withoutMaster);
+        }
+
+        /** Returns whether a group that is still unknown may respond soon. */
+        private boolean attempt() {
+            ClusterInfo cluster = admin.cluster();
+            Map<String, BrokerData> routes = routes(cluster);
+            if (routes.isEmpty()) {
+                throw new WaystationException(
+                        Failure.UNAVAILABLE,
+                        CodedMessage.of("NO_GROUP_RUNNING", "No broker group is running"));
+            }
+            failures.clear();
+            withoutMaster.clear();
+            boolean mayRecover = false;
+            for (String group : only == null ? routes.keySet() : only) {
+                if (responses.containsKey(group)) {
+                    continue;
+                }
+                BrokerData route = routes.get(group);
+                String master = route == null ? null : route.addresses().get(MASTER);
+                if (master != null) {
+                    mayRecover |= call(new GroupTopics(admin, group, master));
+                } else {
+                    failures.put(group, noMaster(group));
+                    withoutMaster.add(group);
+                    mayRecover |=
+                            route != null
+                                    && cluster.withoutMasterMs().getOrDefault(group, 0L)
+                                            < ELECTION_MS_MAX;
+                }
+            }
+            return mayRecover;
+        }
+
+        /** Returns whether the request has failed in a way that permits repeating it. */
+        private boolean call(GroupTopics master) {
+            try {
+                responses.put(master.name(), request.apply(master));
+                return false;
+            } catch (WaystationException e) {
+                if (!NameServers.isServerFailure(e.failure())) {
+                    throw e;
+                }
+                failures.put(master.name(), e);
+                return wait == Wait.WHILE_UNKNOWN || e.failure() == Failure.UNAVAILABLE;
+            }
+        }
+
+        private void pause() {
+            try {
+                Thread.sleep(RETRY_MS);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new WaystationException(
+                        Failure.UNAVAILABLE, "interrupted while waiting for " + failures.keySet());
+            }
+        }
+    }
+}

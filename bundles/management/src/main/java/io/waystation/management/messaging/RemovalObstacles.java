@@ -1,0 +1,95 @@
+package io.waystation.management.messaging;
+
+import io.waystation.client.Admin;
+import io.waystation.client.GroupTopics;
+import io.waystation.client.Puller;
+import io.waystation.client.WaystationException;
+import io.waystation.management.Resource;
+import io.waystation.wire.ResponseCode;
+import io.waystation.wire.body.MessageQueue;
+import io.waystation.wire.message.Names;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Finds the messages that removing a topic from one broker group would lose. Thread-safe; blocks.
+ *
+ * @param admin must omit no broker group, because a consumer group anywhere is a reader
+ * @param isVisible whether an obstacle may name a consumer group
+ */
+record RemovalObstacles(Admin admin, Puller puller, Predicate<Resource> isVisible) {
+
+    /** Describes those messages, or returns an empty string if there are none. */
+    String describe(GroupTopics group, String topic) {
+        // A message moves from the scheduled or half state to the topic, and from there to a retry
+        // topic. Count in the same order, so that a message that moves during the count is not
+        // missed.
+        long pending = group.waiting(topic);
+        if (pending != 0) {
+            return (pending < 0 ? "perhaps some" : pending) + " scheduled or half messages";
+        }
+        List<String> left = unconsumed(group, topic);
+        Map<String, String> summary = summary(group, topic);
+        long ageMs = Long.parseLong(summary.getOrDefault("promisedAgeMs", "0"));
+        long promised = ageMs == 0 ? 0 : countYoungerThan(group, topic, ageMs);
+        if (promised > 0) {
+            String policy = summary.getOrDefault("limit.age", "").replaceFirst("^\\S* ", "");
+            left.add(promised + " messages within the age that policy '" + policy + "' promises");
+        }
+        return String.join(", ", left);
+    }
+
+    private List<String> unconsumed(GroupTopics group, String topic) {
+        Set<String> consumers = admin.consumerGroups(topic);
+        long unread = consumers.isEmpty() ? group.messages(topic) : 0;
+        List<String> left = new ArrayList<>();
+        if (unread > 0) {
+            left.add(unread + " messages that no consumer group has asked for");
+        }
+        for (String consumer : consumers) {
+            long own = group.backlog(consumer, topic);
+            long retries =
+                    Stream.of("_", "+")
+                            .map(separator -> Names.retryTopic(consumer) + separator + topic)
+                            .mapToLong(popRetries -> group.backlog(consumer, popRetries))
+                            .sum();
+            if (own + retries > 0) {
+                String name =
+                        isVisible.test(Resource.group(consumer))
+                                ? consumer
+                                : "another consumer group";
+                left.add(own + retries + " messages for " + name);
+            }
+        }
+        return left;
+    }
+
+    /** Masters before 1.1.0 refuse the request, and those before 1.2.0 report no promise. */
+    private Map<String, String> summary(GroupTopics group, String topic) {
+        try {
+            return admin.controlRetention(group.master(), "summary", Map.of("topic", topic));
+        } catch (WaystationException e) {
+            if (e.responseCode() != ResponseCode.INVALID_PARAMETER
+                    && e.responseCode() != ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
+                throw e;
+            }
+            return Map.of();
+        }
+    }
+
+    private long countYoungerThan(GroupTopics group, String topic, long ageMs) {
+        long sinceMs = Math.max(0, System.currentTimeMillis() - ageMs);
+        long messages = 0;
+        for (MessageQueue queue : admin.topicStats(topic).keySet()) {
+            if (queue.brokerName().equals(group.name())) {
+                messages += puller.count(queue, puller.offsetAt(queue, sinceMs), Long.MAX_VALUE);
+            }
+        }
+        return messages;
+    }
+}

@@ -1,0 +1,101 @@
+package io.waystation.simulation.daily;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.waystation.client.Admin;
+import io.waystation.client.ClientOptions;
+import io.waystation.client.Waystation;
+import io.waystation.simulation.embedded.EmbeddedCluster;
+import io.waystation.simulation.embedded.EmbeddedNode;
+import io.waystation.simulation.embedded.NodeApi;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** Tests changes of a topic in two broker groups while the second one is in trouble. */
+@Tag("full")
+@Tag("cluster")
+final class InterruptedChangeTest {
+    private EmbeddedCluster cluster;
+    private NodeApi api;
+    private Waystation client;
+
+    @BeforeEach
+    void start(@TempDir Path directory) throws Exception {
+        cluster = new EmbeddedCluster(directory, EmbeddedCluster.Shape.LISTED, 3, Map.of());
+        cluster.detectFailuresSlowly();
+        cluster.handOverTo(cluster.ids().getFirst());
+        api = cluster.admin();
+        client = Waystation.connect(ClientOptions.of(cluster.nameServer()));
+    }
+
+    @AfterEach
+    void stop() {
+        client.close();
+        cluster.close();
+    }
+
+    @Test
+    void aChangeWaitsThroughAnElection() throws Exception {
+        createSecondGroup(cluster.ids().reversed());
+        String master = api.get("/broker-groups/g2").get("master").asText();
+        assertEquals(cluster.ids().getLast(), master);
+
+        cluster.nodes.getLast().kill();
+        cluster.nodes.getFirst().execute("topic", "create", "orders", "--write-queues", "0");
+
+        assertEquals(List.of(0, 0), writeQueues());
+    }
+
+    @Test
+    void aChangeThatFailsHalfwaySaysSoAndIsCompletedByARepeat() throws Exception {
+        createSecondGroup(cluster.ids().subList(1, 3));
+        EmbeddedNode slave = cluster.nodes.getLast();
+        slave.kill();
+        cluster.await(
+                "g2 to refuse writes",
+                () -> api.get("/broker-groups/g2").get("inSync").size() == 1);
+
+        Map<String, Integer> drain = Map.of("writeQueues", 0);
+        String error =
+                assertThrows(NodeApi.Refused.class, () -> api.post("/topics/orders", drain))
+                        .getMessage();
+        assertTrue(error.contains("done in g1, but has failed in broker group g2"), error);
+        assertEquals(List.of(0, 8), writeQueues());
+
+        cluster.start(2);
+        awaitInSync(2);
+        api.post("/topics/orders", drain);
+        assertEquals(List.of(0, 0), writeQueues());
+    }
+
+    private void createSecondGroup(List<String> members) throws Exception {
+        api.post("/broker-groups/g2/create", Map.of("members", members));
+        awaitInSync(members.size());
+        cluster.await("two masters", () -> client.admin().cluster().masters().size() == 2);
+        api.post("/topics", Map.of("name", "orders", "groups", "g1,g2"));
+    }
+
+    private void awaitInSync(int replicas) throws Exception {
+        cluster.await(
+                "g2 to be in sync",
+                () -> api.get("/broker-groups/g2").get("inSync").size() == replicas);
+    }
+
+    private List<Integer> writeQueues() {
+        Admin admin = client.admin();
+        return Stream.of("g1", "g2")
+                .map(group -> admin.topicsOf(group).find("orders").orElseThrow().writeQueueNums())
+                .toList();
+    }
+}
