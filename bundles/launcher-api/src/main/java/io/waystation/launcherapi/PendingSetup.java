@@ -10,9 +10,10 @@ import java.util.Optional;
  * A set-up from the environment that has not succeeded since the node started. The launcher writes
  * it to a file before each such start, and {@code waystation setup} deletes that file. Immutable.
  *
+ * @param isRetry whether the set-up has failed before, and has not succeeded since
  * @param failure why the set-up has failed; empty while it is still running
  */
-public record PendingSetup(Protection protection, String failure) {
+public record PendingSetup(Protection protection, boolean isRetry, String failure) {
 
     /** The name of the file in the home directory. */
     public static final String FILE = "setup-pending";
@@ -33,22 +34,31 @@ public record PendingSetup(Protection protection, String failure) {
     /** Reads the file of a home. If it is unreadable, the strictest protection is assumed. */
     public static Optional<PendingSetup> read(Path home) {
         try {
-            String[] lines = Files.readString(home.resolve(FILE)).split("\n", 2);
-            // Release 1.1.0 left the file empty.
+            String[] lines = Files.readString(home.resolve(FILE)).split("\n", 3);
+            // Release 1.1.0 left the file empty, and so does not say whether its set-up failed.
             return Optional.of(
-                    lines.length == 2
-                            ? new PendingSetup(Protection.valueOf(lines[0]), lines[1])
-                            : new PendingSetup(Protection.NONE, ""));
+                    lines.length == 3
+                            ? new PendingSetup(
+                                    Protection.valueOf(lines[0]),
+                                    Boolean.parseBoolean(lines[1]),
+                                    lines[2])
+                            : new PendingSetup(Protection.NONE, true, ""));
         } catch (NoSuchFileException succeeded) {
             return Optional.empty();
         } catch (IOException | IllegalArgumentException e) {
             return Optional.of(
-                    new PendingSetup(Protection.ACCESS_CONTROL, FILE + " is unreadable: " + e));
+                    new PendingSetup(
+                            Protection.ACCESS_CONTROL, true, FILE + " is unreadable: " + e));
         }
+    }
+
+    /** Returns whether this or an earlier attempt has failed. */
+    public boolean hasFailed() {
+        return isRetry || !failure.isEmpty();
     }
 
     /** Returns the content of the file. */
     public String text() {
-        return protection + "\n" + failure;
+        return protection + "\n" + isRetry + "\n" + failure;
     }
 }

@@ -10,6 +10,7 @@ import io.waystation.wire.body.MessageQueue;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.ToIntFunction;
 
 /**
  * The messages of a topic that consumers cannot reach with a certain number of read queues.
@@ -19,12 +20,31 @@ import java.util.Map;
  * @param queuesNeeded the number of read queues that would reach all of them; 0 if there are none
  */
 public record HiddenMessages(long unread, int queuesNeeded) {
+    static HiddenMessages now(Admin admin, String topic) {
+        Map<String, Integer> readable =
+                admin.brokerGroups()
+                        .query(
+                                group ->
+                                        group.find(topic)
+                                                .map(Topic::of)
+                                                .filter(Topic::readable)
+                                                .map(Topic::readQueues)
+                                                .orElse(0));
+        return beyond(admin, topic, group -> readable.getOrDefault(group, Integer.MAX_VALUE));
+    }
+
     static HiddenMessages beyond(Admin admin, String topic, int readQueues) {
+        return beyond(admin, topic, _ -> readQueues);
+    }
+
+    private static HiddenMessages beyond(
+            Admin admin, String topic, ToIntFunction<String> readQueues) {
         Map<MessageQueue, Long> stored = new HashMap<>();
         admin.topicStats(topic)
                 .forEach(
                         (queue, offsets) -> {
-                            if (queue.queueId() >= readQueues && offsets.messageCount() > 0) {
+                            if (queue.queueId() >= readQueues.applyAsInt(queue.brokerName())
+                                    && offsets.messageCount() > 0) {
                                 stored.put(queue, offsets.messageCount());
                             }
                         });

@@ -159,6 +159,18 @@ public final class Topics {
                         });
     }
 
+    /** Returns the messages that consumers cannot reach with each broker group's own settings. */
+    public HiddenMessages hidden(String name) {
+        return context.on(Resource.topic(name))
+                .read(SEE_TOPICS, () -> HiddenMessages.now(cluster.admin(), name));
+    }
+
+    /** Raises the read queues of every broker group, so that they reach all stored messages. */
+    public void restoreReadQueues(String name) {
+        int needed = hidden(name).queuesNeeded();
+        Topic unused = change(name, own -> own.withReadQueues(Math.max(needed, own.readQueues())));
+    }
+
     /** Returns the messages that consumers could not reach with the given settings. */
     public HiddenMessages previewChange(String name, int readQueues, boolean readable) {
         return context.on(Resource.topic(name))
@@ -237,7 +249,7 @@ public final class Topics {
 
     private Topic change(Action action, Topic seen, UnaryOperator<Topic> edit) {
         String name = seen.name();
-        Topic desired = edit.apply(seen);
+        Topic desired = edit.apply(seen).withoutHiddenWrites(seen);
         context.on(Resource.topic(name))
                 .change(
                         action,
@@ -254,7 +266,14 @@ public final class Topics {
     }
 
     private void store(String name, UnaryOperator<Topic> edit) {
-        cluster.admin().changeTopic(name, own -> config(own, edit.apply(Topic.of(own))));
+        cluster.admin()
+                .changeTopic(
+                        name,
+                        own ->
+                                config(
+                                        own,
+                                        edit.apply(Topic.of(own))
+                                                .withoutHiddenWrites(Topic.of(own))));
     }
 
     /**

@@ -49,6 +49,9 @@ public record TopicsApi(Topics topics) {
     HiddenMessages hiddenMessages(
             String name, @Nullable Integer readQueues, @Nullable Boolean readable) {
         Topic now = get(name);
+        if (readQueues == null && readable == null) {
+            return topics.hidden(name);
+        }
         return topics.previewChange(
                 name,
                 Objects.requireNonNullElse(readQueues, now.readQueues()),

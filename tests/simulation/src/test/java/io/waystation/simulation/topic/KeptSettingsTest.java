@@ -3,6 +3,9 @@ package io.waystation.simulation.topic;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.waystation.client.ClientOptions;
+import io.waystation.client.Message;
+import io.waystation.client.Producer;
+import io.waystation.client.ProducerOptions;
 import io.waystation.client.Waystation;
 import io.waystation.simulation.embedded.EmbeddedCluster;
 import io.waystation.simulation.embedded.EmbeddedCluster.Shape;
@@ -31,12 +34,13 @@ final class KeptSettingsTest {
     private static Waystation client;
 
     @BeforeAll
-    static void startTwoBrokerGroups(@TempDir Path directory) throws Exception {
+    static void startThreeBrokerGroups(@TempDir Path directory) throws Exception {
         cluster = new EmbeddedCluster(directory, Shape.LISTED, 1, Map.of("broker.minInSync", "1"));
         cluster.detectFailuresSlowly();
         cluster.admin().post("/broker-groups/g2/create", Map.of("members", cluster.ids()));
+        cluster.admin().post("/broker-groups/g3/create", Map.of("members", cluster.ids()));
         client = Waystation.connect(ClientOptions.of(cluster.nameServer()));
-        cluster.await("two masters", () -> client.admin().cluster().masters().size() == 2);
+        cluster.await("three masters", () -> client.admin().cluster().masters().size() == 3);
     }
 
     @AfterAll
@@ -84,6 +88,64 @@ final class KeptSettingsTest {
 
         String settings = "16/16 perm=6 ordered {local.first=true}";
         assertEquals(List.of(settings, settings), topic("grown"));
+    }
+
+    @Test
+    void noChangeLeavesAQueueThatIsOnlyWritten() throws IOException {
+        for (String name : List.of("resumed", "widened", "narrowed")) {
+            client.admin().topicsOf("g1").put(new TopicConfig(name, 16, 16, READ_WRITE, false));
+            client.admin().topicsOf("g2").put(new TopicConfig(name, 4, 4, READ_WRITE, false));
+        }
+
+        run("topic", "create", "resumed", "--write-queues", "0");
+        run("topic", "create", "resumed", "--write-queues", "16");
+        cluster.admin().post("/topics/widened", Map.of("writeQueues", 12));
+        cluster.admin().post("/topics/narrowed", Map.of("readQueues", 8));
+
+        assertEquals(List.of("16/16 perm=6 {}", "16/16 perm=6 {}"), topic("resumed"));
+        assertEquals(List.of("16/12 perm=6 {}", "12/12 perm=6 {}"), topic("widened"));
+        assertEquals(List.of("8/8 perm=6 {}", "8/4 perm=6 {}"), topic("narrowed"));
+    }
+
+    @Test
+    void messagesAreFoundHiddenInALaterBrokerGroup() throws IOException {
+        run("topic", "create", "reduced", "--queues", "2", "--groups", "g1,g2");
+        try (Producer producer = client.producer(ProducerOptions.group("shop"))) {
+            for (int i = 0; i < 4; i++) {
+                producer.send(Message.of("reduced", "m"));
+            }
+        }
+
+        run("topic", "create", "reduced", "--queues", "1", "--groups", "g2");
+
+        assertEquals(
+                "{\"unread\":1,\"queuesNeeded\":2}",
+                cluster.admin().get("/topics/reduced/hidden-messages").toString());
+    }
+
+    @Test
+    void theDefinitionsFileChangesOnlyWhatDiffers() {
+        putDifferingTopic("defined");
+        String file = "topics:\n  - {name: defined, localFirst: false}\n";
+
+        cluster.admin().upload("/definitions", file.getBytes(StandardCharsets.UTF_8));
+
+        assertEquals(List.of("16/16 perm=6 ordered {}", "32/32 perm=4 {}"), topic("defined"));
+    }
+
+    @Test
+    void aReadOnlyBrokerGroupIsNoModelAndKeepsItsSystemFlag() throws Exception {
+        client.admin()
+                .topicsOf("g1")
+                .put(new TopicConfig("moved", 2, 2, READ_ONLY, false).withSystemFlag(1));
+        client.admin().topicsOf("g3").put(orderedTopic("moved"));
+
+        run("topic", "create", "moved");
+
+        assertEquals(
+                List.of("2/2 perm=4 {}", "16/16 perm=6 ordered {local.first=true}"),
+                topic("moved"));
+        assertEquals(1, client.admin().topicsOf("g1").find("moved").orElseThrow().topicSysFlag());
     }
 
     @Test

@@ -68,12 +68,30 @@ final class FailedSetupTest {
                   -d '{"code": "'$(cat n1/data/setup-code)'", "name": "admin", "password": "%s"}'
                 """
                         .formatted(PASSWORD));
-        assertContains("client users are missing", readiness("n1"));
-        assertContains("client users are missing", sendWithoutKeys("n1"));
+        assertContains("create a client user", readiness("n1"));
+        assertContains("create a client user", sendWithoutKeys("n1"));
 
         asAdministrator("n1", "client-user create shop --topic 'orders=PUB'");
-        pods.await(() -> readiness("n1").contains("UP"));
+        pods.await(() -> pods.areHealthy(List.of("n1")));
         assertContains("the request has no access key", sendWithoutKeys("n1"));
+    }
+
+    @Test
+    void aSetUpThatTheLastReleaseLeftUnfinishedIsCompleted() throws Exception {
+        leaveSetUpUnfinished();
+        startAlone(keys(PASSWORD, SECRET_KEY));
+        pods.await(() -> pods.areHealthy(List.of("n1")));
+
+        assertContains("the request has no access key", sendWithoutKeys("n1"));
+    }
+
+    @Test
+    void anotherPasswordDoesNotEndSuchASetUp() throws Exception {
+        leaveSetUpUnfinished();
+        startAlone(keys("another password", SECRET_KEY));
+        pods.await(() -> pods.output("n1").contains("was never applied"));
+
+        assertClosed(List.of("n1"), "create a client user");
     }
 
     @Test
@@ -91,6 +109,16 @@ final class FailedSetupTest {
         startAlone(variables);
         pods.await(() -> pods.areHealthy(List.of("n1")));
         pods.exec("n1", "waystation send orders unsigned --nameserver n1:9876");
+    }
+
+    /** Leaves what 1.1.0 left if it had created the account, but not the client user. */
+    private void leaveSetUpUnfinished() throws Exception {
+        pods = new Pods(List.of("n1"));
+        startAlone(Map.of("WAYSTATION_ADMIN_PASSWORD", PASSWORD));
+        pods.await(() -> pods.areHealthy(List.of("n1")));
+        pods.kill("n1");
+        Files.createFile(pods.home("n1").resolve("setup-pending"));
+        Files.createFile(pods.home("n1").resolve("setup-initial"));
     }
 
     private void assertClosed(List<String> nodes, String cause) throws Exception {

@@ -202,15 +202,7 @@ public final class TopicView extends DetailView<TopicView.Data> {
     }
 
     private void restoreReads() {
-        Topic now = current();
-        int needed =
-                operator()
-                        .feature(Topics.class)
-                        .previewChange(name(), now.readQueues(), true)
-                        .queuesNeeded();
-        operator()
-                .feature(Topics.class)
-                .change(now, now.withReadQueues(Math.max(needed, now.readQueues())));
+        operator().feature(Topics.class).restoreReadQueues(name());
         refresh();
     }
 
@@ -224,7 +216,7 @@ public final class TopicView extends DetailView<TopicView.Data> {
                 operator.feature(Summaries.class).ofTopic(topic),
                 operator.feature(Alarms.class).summaryOf(Resource.topic(topic)),
                 operator.feature(Quotas.class).of(Resource.topic(topic)),
-                topics.previewChange(topic, settings.readQueues(), settings.readable()),
+                topics.hidden(topic),
                 settings.hasDrainingQueues()
                         ? topics.previewChange(topic, settings.writeQueues(), true).unread()
                         : 0,

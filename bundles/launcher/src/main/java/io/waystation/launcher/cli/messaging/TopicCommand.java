@@ -181,6 +181,12 @@ public final class TopicCommand extends CommandGroup {
             int read = stored.stream().mapToInt(TopicConfig::readQueueNums).max().orElseThrow();
             int write = stored.stream().mapToInt(TopicConfig::writeQueueNums).max().orElseThrow();
             print(new Table("topic", "queues").row(topic, read));
+            if (stored.stream().anyMatch(each -> each.readQueueNums() < read) && !json()) {
+                warn(
+                        "topic "
+                                + topic
+                                + " has fewer queues in some broker groups; see 'topic show'");
+            }
             if (write == 0 && !json()) {
                 warnOfDraining(this, topic);
             } else if (write < read && writeQueues == null && !json()) {
@@ -209,7 +215,9 @@ public final class TopicCommand extends CommandGroup {
         private TopicConfig change(TopicConfig now) {
             int read = Objects.requireNonNullElse(queues, now.readQueueNums());
             if (writeQueues != null) {
-                return now.withQueues(read, writeQueues);
+                // Consumers would not see a queue that is only written.
+                return now.withQueues(
+                        queues == null ? Math.max(read, writeQueues) : read, writeQueues);
             }
             if (queues == null) {
                 return now;

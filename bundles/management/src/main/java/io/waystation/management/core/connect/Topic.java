@@ -91,6 +91,30 @@ public record Topic(
                         : duplicateWindowSeconds);
     }
 
+    /**
+     * Returns these settings, changed so that no queue is only written if that is new since {@code
+     * before}. It adjusts the number that has stayed the same, and nothing if both have changed.
+     */
+    public Topic withoutHiddenWrites(Topic before) {
+        if (writeQueues <= readQueues) {
+            return this;
+        }
+        boolean isReadChanged = readQueues != before.readQueues;
+        if (isReadChanged == (writeQueues != before.writeQueues)) {
+            return this;
+        }
+        int queues = isReadChanged ? readQueues : writeQueues;
+        return new Topic(
+                name,
+                queues,
+                queues,
+                readable,
+                writable,
+                ordered,
+                localFirst,
+                duplicateWindowSeconds);
+    }
+
     public Topic withLocalFirst(boolean isOn) {
         return new Topic(
                 name,

@@ -10,8 +10,10 @@ import io.waystation.management.core.state.BrokerEntries;
 import io.waystation.management.core.state.KeyValueCache;
 import io.waystation.management.core.state.SecretCipher;
 import io.waystation.management.core.state.SecretFeature;
+import io.waystation.management.core.state.SecretFile;
 import io.waystation.management.core.state.SecretView;
 import io.waystation.management.core.state.Setting;
+import io.waystation.management.security.acl.StoredClientUsers.UserWithSecret;
 import io.waystation.management.security.certificate.CertificateFiles;
 import io.waystation.management.security.certificate.NodeCertificates;
 import io.waystation.management.security.quota.StoredQuotas;
@@ -102,6 +104,9 @@ public final class NodeAccess implements ClientAccess, NodeAlarmSource {
 
     /** The rules during the set-up, which admit only the nodes' own requests. */
     private volatile AccessRules nodesOnly = rules;
+
+    /** The key with which the node reaches its own brokers until the set-up has stored any. */
+    private final String provisionalKey = SecretFile.random();
 
     private volatile List<RateLimit> rateLimits = List.of();
     private volatile boolean acceptsSofaMqSignature;
@@ -245,8 +250,9 @@ public final class NodeAccess implements ClientAccess, NodeAlarmSource {
     @Override
     public List<ReplicaAlarm> alarms() {
         return Stream.of(
-                        setup.alarm().stream(),
+                        setup.alarm(own.isPresent() || rules.isOn()).stream(),
                         lockout
+                                .filter(_ -> !setup.isClosed())
                                 .map(why -> new ReplicaAlarm("CLIENT_USERS_MISSING", "", 0, why))
                                 .stream(),
                         certificates.alarms().stream())
@@ -259,7 +265,9 @@ public final class NodeAccess implements ClientAccess, NodeAlarmSource {
      * has been created yet.
      */
     public Optional<Credentials> own() {
-        return own;
+        return setup.isClosed()
+                ? own.or(() -> Optional.of(new Credentials(NODE_USER, provisionalKey)))
+                : own;
     }
 
     /** Extends changes of the shared key-values to create the nodes' own user, if it is missing. */
@@ -340,8 +348,15 @@ public final class NodeAccess implements ClientAccess, NodeAlarmSource {
             LOG.error("The stored client users are malformed: {}", e.getClass().getName());
             rules = use(secrets.open(entries(StoredClientUsers.control(true))));
         }
-        ClientRights node = rules.users().get(NODE_USER);
-        nodesOnly = new AccessRules(true, node == null ? Map.of() : Map.of(NODE_USER, node));
+        ClientRights node =
+                rules.users()
+                        .getOrDefault(
+                                NODE_USER,
+                                new UserWithSecret(
+                                                new ClientUser(NODE_USER, true, Map.of(), Map.of()),
+                                                provisionalKey)
+                                        .rights());
+        nodesOnly = new AccessRules(true, Map.of(NODE_USER, node));
         certificates.apply(inForce.plain().values());
         areFilesDue = true;
     }
@@ -358,7 +373,7 @@ public final class NodeAccess implements ClientAccess, NodeAlarmSource {
         boolean areMissing = StoredClientUsers.isOn(values) && StoredClientUsers.isEmpty(values);
         String missing = isRestoring(data) ? RESTORED_USERS_DAMAGED : USERS_MISSING;
         String reason = view.isLocked() ? USERS_LOCKED : missing;
-        if (areMissing && lockout.isEmpty()) {
+        if (areMissing && lockout.isEmpty() && !setup.isClosed()) {
             LOG.error("{}", reason);
         }
         lockout = areMissing ? Optional.of(reason) : Optional.empty();

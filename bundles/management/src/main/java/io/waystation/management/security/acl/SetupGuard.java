@@ -5,9 +5,11 @@ import io.waystation.launcherapi.PendingSetup.Protection;
 import io.waystation.management.core.auth.Accounts;
 import io.waystation.spi.alarm.ReplicaAlarm;
 
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -16,18 +18,28 @@ import java.util.Optional;
 /**
  * Keeps clients out of a node that was asked to set up access control or TLS, until that set-up has
  * succeeded once. The evidence is the cluster's first account, which is created together with
- * {@link InitialAccess}. So a node that was set up before, also by an earlier release, is never
- * closed, and one with a new disk opens as soon as it has the cluster's documents.
+ * {@link InitialAccess}. So a node whose set-up has succeeded, also under an earlier release, is
+ * not closed again, and one with a new disk opens as soon as it has the cluster's documents. After
+ * a failure the account may have come from elsewhere, so access control itself must be in force.
  *
  * <p>Thread-safe, if only one thread at a time calls {@link #update}.
  */
 final class SetupGuard {
     private static final Logger LOG = LoggerFactory.getLogger(SetupGuard.class);
 
+    private static final String NO_ACCESS_CONTROL =
+            "The cluster has an account, but client.accessKey was not applied. Correct the"
+                    + " variables and restart the node, or create a client user and turn access"
+                    + " control on in the console";
+
     private final Path home;
     private final Protection protection;
     private volatile boolean isClosed;
     private volatile String failure = "";
+    private boolean hasFailed;
+
+    /** Whether the node started with client users; null before the first update. */
+    private @Nullable Boolean hadUsers;
 
     SetupGuard(Path home) {
         this.home = home;
@@ -51,18 +63,55 @@ final class SetupGuard {
             return;
         }
         Optional<PendingSetup> pending = PendingSetup.read(home);
-        boolean hasAccounts = Accounts.existIn(documents);
-        boolean isDone =
-                pending.isEmpty()
-                        ? hasAccounts || protection != Protection.ACCESS_CONTROL
-                        : hasAccounts
-                                && !Files.exists(home.resolve(PendingSetup.INITIAL_VALUES_FILE));
-        String previous = failure;
-        failure = isDone ? "" : pending.map(PendingSetup::failure).orElse("");
-        isClosed = !isDone;
-        if (!failure.isEmpty() && !failure.equals(previous)) {
+        hasFailed |= pending.filter(PendingSetup::hasFailed).isPresent();
+        if (hadUsers == null) {
+            hadUsers = !StoredClientUsers.isEmpty(documents);
+        }
+        if (isDone(documents, pending.isPresent())) {
+            open();
+            return;
+        }
+        String cause = pending.map(PendingSetup::failure).orElse("");
+        if (Accounts.existIn(documents) && lacksAccessControl(documents)) {
+            cause = NO_ACCESS_CONTROL;
+        }
+        if (!cause.equals(failure)) {
+            failure = cause;
             LOG.error("{}", reason().orElseThrow());
         }
+    }
+
+    private boolean isDone(Map<String, String> documents, boolean isPending) {
+        if (!isPending && protection != Protection.ACCESS_CONTROL) {
+            return true;
+        }
+        boolean hasValuesToApply =
+                isPending && Files.exists(home.resolve(PendingSetup.INITIAL_VALUES_FILE));
+        return Accounts.existIn(documents) && !hasValuesToApply && !lacksAccessControl(documents);
+    }
+
+    private boolean lacksAccessControl(Map<String, String> documents) {
+        boolean isInForce =
+                StoredClientUsers.isOn(documents) && !StoredClientUsers.isEmpty(documents);
+        return protection == Protection.ACCESS_CONTROL
+                && hasFailed
+                && !isInForce
+                && !Boolean.TRUE.equals(hadUsers);
+    }
+
+    /**
+     * If an operator has completed a failed set-up, the health check must not report it for ever.
+     */
+    private void open() {
+        try {
+            if (!failure.isEmpty()) {
+                Files.deleteIfExists(home.resolve(PendingSetup.FILE));
+            }
+        } catch (IOException e) {
+            LOG.warn("Failed to delete {}: {}", PendingSetup.FILE, e.toString());
+        }
+        failure = "";
+        isClosed = false;
     }
 
     /** Returns why clients are refused, and the remedy; empty if they are not. */
@@ -76,7 +125,7 @@ final class SetupGuard {
                         ? "This node refuses clients until its set-up from the environment has"
                                 + " succeeded; see the node's output"
                         : "This node refuses clients, because its set-up from the environment has"
-                                + " failed. Correct the variable, and restart the node. The cause: "
+                              + " failed: "
                                 + cause);
     }
 
@@ -85,9 +134,24 @@ final class SetupGuard {
         return failure;
     }
 
-    Optional<ReplicaAlarm> alarm() {
-        return Optional.of(failure)
-                .filter(cause -> !cause.isEmpty())
-                .map(cause -> new ReplicaAlarm("SETUP_FAILED", "", 0, cause));
+    /**
+     * Returns the alarm for a failed set-up, or for keys that came too late to be applied.
+     *
+     * @param hasHadUsers whether the cluster has ever had a client user
+     */
+    Optional<ReplicaAlarm> alarm(boolean hasHadUsers) {
+        String cause = failure;
+        if (!cause.isEmpty()) {
+            return Optional.of(new ReplicaAlarm("SETUP_FAILED", "", 0, cause));
+        }
+        return protection == Protection.ACCESS_CONTROL && !isClosed && !hasHadUsers
+                ? Optional.of(
+                        new ReplicaAlarm(
+                                "SETUP_KEYS_UNUSED",
+                                "",
+                                0,
+                                "client.accessKey was not applied, because the cluster already had"
+                                        + " an account; access control is off"))
+                : Optional.empty();
     }
 }

@@ -1286,6 +1286,20 @@
   page: nodes
   manual: tasks/containers.md#when-the-set-up-fails
 
+- name: SETUP_KEYS_UNUSED
+  severity: warning
+  scope: node
+  revision: 2
+  condition: the node has the variable `WAYSTATION_CLIENT_ACCESS_KEY`, but the cluster had an account before and has never had a client user
+  en:
+    title: Access control was not set up
+    remedy: Create a client user and turn access control on, or remove the variable.
+  zh:
+    title: 访问控制未设置
+    remedy: 请创建客户端用户并开启访问控制，或删除该环境变量。
+  page: client-users
+  manual: tasks/containers.md#when-the-set-up-fails
+
 - name: CLIENT_USERS_MISSING
   severity: critical
   scope: node

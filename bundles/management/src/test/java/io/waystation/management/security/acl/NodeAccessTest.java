@@ -194,12 +194,19 @@ final class NodeAccessTest {
         NodeAccess node = node();
         controller.set(1, Map.of());
         controller.publish();
-        assertEquals(new AccessRules(true, Map.of()), node.rules());
+        assertTrue(node.rules().isOn());
+        assertEquals(Set.of(NodeAccess.NODE_USER), node.rules().users().keySet());
+        assertTrue(node.own().isPresent(), "the node can sample its own broker");
         assertTrue(node.lockout().orElseThrow().endsWith("The password is too short"));
         assertEquals("SETUP_FAILED", node.alarms().getFirst().kind());
 
+        controller.set(2, Map.of("account.ada", "created without keys on another node"));
+        controller.publish();
+        assertTrue(node.lockout().orElseThrow().contains("create a client user"));
+
         switchOn();
         controller.publish();
+        assertFalse(Files.exists(data.resolveSibling(PendingSetup.FILE)));
         assertTrue(node.rules().users().containsKey("shop"));
         assertEquals(List.of(), node.alarms());
         node.close();
@@ -228,13 +235,28 @@ final class NodeAccessTest {
 
         requestSetUp(Protection.ACCESS_CONTROL, "");
         controller.hasLeader = false;
-        assertSame(AccessRules.NONE, node().rules());
+        NodeAccess node = node();
+        assertSame(AccessRules.NONE, node.rules());
+        assertEquals("SETUP_KEYS_UNUSED", node.alarms().getFirst().kind());
+    }
+
+    @Test
+    void aSetUpThatEndsWithoutAnAccountDoesNotOpenTheNode() throws IOException {
+        requestSetUp(Protection.ACCESS_CONTROL, "");
+        NodeAccess node = node();
+
+        Files.delete(data.resolveSibling(PendingSetup.FILE));
+        controller.set(1, Map.of());
+        controller.publish();
+
+        assertTrue(node.rules().isOn());
+        node.close();
     }
 
     private void requestSetUp(Protection protection, String failure) throws IOException {
         Files.writeString(
                 data.resolveSibling(PendingSetup.FILE),
-                new PendingSetup(protection, failure).text());
+                new PendingSetup(protection, false, failure).text());
     }
 
     @Test

@@ -92,7 +92,10 @@ public final class EnvironmentSetup {
             Files.deleteIfExists(home.pendingSetup());
             return rest.overrides;
         }
-        DurableFiles.replace(home.pendingSetup(), new PendingSetup(rest.protection, "").text());
+        boolean isRetry =
+                PendingSetup.read(home.root()).filter(PendingSetup::hasFailed).isPresent();
+        DurableFiles.replace(
+                home.pendingSetup(), new PendingSetup(rest.protection, isRetry, "").text());
         ProcessBuilder setup =
                 new ProcessBuilder(
                         installation.script().toString(),

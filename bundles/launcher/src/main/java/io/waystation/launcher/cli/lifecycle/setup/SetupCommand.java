@@ -4,7 +4,9 @@ import io.waystation.launcher.cli.GlobalOptions;
 import io.waystation.launcher.config.SettingsFile;
 import io.waystation.launcher.home.ExitCode;
 import io.waystation.launcher.home.Home;
+import io.waystation.launcher.home.StartException;
 import io.waystation.launcherapi.PendingSetup;
+import io.waystation.launcherapi.PendingSetup.Protection;
 import io.waystation.spi.file.DurableFiles;
 
 import org.jspecify.annotations.Nullable;
@@ -55,12 +57,27 @@ public final class SetupCommand implements Callable<Integer> {
         UnattendedSetup setup = new UnattendedSetup(home, timeoutSeconds);
         try {
             setup.run(answers);
+            requireClientUsers(home);
         } catch (IOException | RuntimeException e) {
             recordFailure(home, e);
             throw e;
         }
         Files.deleteIfExists(home.pendingSetup());
         return ExitCode.OK;
+    }
+
+    /** An account that somebody else has created does not complete a set-up that has failed. */
+    private static void requireClientUsers(Home home) {
+        boolean areDue =
+                PendingSetup.read(home.root())
+                        .filter(pending -> pending.protection() == Protection.ACCESS_CONTROL)
+                        .filter(PendingSetup::hasFailed)
+                        .isPresent();
+        if (areDue && !Files.exists(home.clientKeys())) {
+            throw new StartException(
+                    "The cluster has an account, but client.accessKey was never applied. In the"
+                            + " console, create a client user and turn access control on");
+        }
     }
 
     /** Tells a node that waits for its set-up why that has failed. */
@@ -72,7 +89,8 @@ public final class SetupCommand implements Callable<Integer> {
         String cause = Objects.requireNonNullElse(failure.getMessage(), failure.toString());
         try {
             DurableFiles.replace(
-                    home.pendingSetup(), new PendingSetup(pending.protection(), cause).text());
+                    home.pendingSetup(),
+                    new PendingSetup(pending.protection(), pending.isRetry(), cause).text());
         } catch (IOException e) {
             failure.addSuppressed(e);
         }

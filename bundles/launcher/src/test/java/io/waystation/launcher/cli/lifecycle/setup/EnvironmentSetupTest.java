@@ -9,14 +9,18 @@ import io.waystation.launcher.config.SettingsEditor;
 import io.waystation.launcher.config.SettingsFile;
 import io.waystation.launcher.home.ConfigurationException;
 import io.waystation.launcher.home.Home;
+import io.waystation.launcherapi.PendingSetup.Protection;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -31,6 +35,26 @@ final class EnvironmentSetupTest {
 
     EnvironmentSetupTest(@TempDir Path directory) {
         home = new Home(directory);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "NONE, ADMIN_PASSWORD=p",
+        "NONE, ADMIN_PASSWORD=p TLS_MODE=disabled",
+        "OTHER, ADMIN_PASSWORD=p TLS_MODE=enforcing",
+        "OTHER, JOIN_TOKEN=t",
+        "ACCESS_CONTROL, ADMIN_PASSWORD=p CLIENT_ACCESS_KEY=a CLIENT_SECRET_KEY=s"
+    })
+    void findsWhatTheSetUpProtectsTheNodeWith(Protection expected, String variables)
+            throws IOException {
+        Files.createDirectories(home.etc());
+        Map<String, String> environment = new HashMap<>();
+        for (String variable : variables.split(" ", -1)) {
+            String[] parts = variable.split("=", 2);
+            environment.put("WAYSTATION_" + parts[0], parts[1]);
+        }
+
+        assertEquals(expected, EnvironmentSetup.apply(home, environment).protection());
     }
 
     @Test
