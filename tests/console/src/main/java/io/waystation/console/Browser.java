@@ -25,6 +25,7 @@ import java.util.function.Supplier;
 
 /**
  * A headless Chromium with its own profile. Methods that locate an element wait until it appears.
+ * Methods that search for a text compare its numbers exactly; see {@link ShownText}.
  */
 final class Browser implements AutoCloseable {
 
@@ -192,7 +193,11 @@ final class Browser implements AutoCloseable {
      */
     boolean sees(String css, String text) {
         return driver.findElements(By.cssSelector(css)).stream()
-                .anyMatch(element -> element.getText().contains(text));
+                .anyMatch(element -> ShownText.contains(element.getText(), text));
+    }
+
+    private boolean firstShows(String css, String text) {
+        return ShownText.contains(driver.findElement(By.cssSelector(css)).getText(), text);
     }
 
     /**
@@ -200,7 +205,7 @@ final class Browser implements AutoCloseable {
      * disappeared.
      */
     void seeNotification(String text) {
-        await("the notification " + text, () -> notifications().contains(text) ? true : null);
+        until("the notification " + text, () -> ShownText.contains(notifications(), text));
     }
 
     /** Returns all notifications and error messages that the page has shown since it was loaded. */
@@ -220,12 +225,7 @@ final class Browser implements AutoCloseable {
 
     /** Waits until the element exists and no longer contains the text. */
     void seeTextGone(String css, String text) {
-        await(
-                "no " + text + " in " + css,
-                () ->
-                        driver.findElement(By.cssSelector(css)).getText().contains(text)
-                                ? null
-                                : true);
+        until("no " + text + " in " + css, () -> !firstShows(css, text));
     }
 
     /**
@@ -237,9 +237,7 @@ final class Browser implements AutoCloseable {
                 text + " in " + css,
                 () -> {
                     driver.findElement(By.cssSelector(button)).click();
-                    return driver.findElement(By.cssSelector(css)).getText().contains(text)
-                            ? true
-                            : null;
+                    return firstShows(css, text) ? true : null;
                 });
     }
 
@@ -249,9 +247,7 @@ final class Browser implements AutoCloseable {
                 "no " + text + " in " + css,
                 () -> {
                     driver.findElement(By.cssSelector(button)).click();
-                    return driver.findElement(By.cssSelector(css)).getText().contains(text)
-                            ? null
-                            : true;
+                    return firstShows(css, text) ? null : true;
                 });
     }
 

@@ -75,7 +75,9 @@ permissions:
         assertTrue(exported.contains("orders: PUB"), exported);
         upload(directory.resolve("exported.yaml"), exported);
         browser.seeText("#outcome", "exported.yaml changes nothing");
-        assertTrue(node.run("config", "export").path("yaml").asText().contains("readQueues: 4"));
+        assertTrue(
+                ShownText.contains(
+                        node.run("config", "export").path("yaml").asText(), "readQueues: 4"));
     }
 
     private void upload(Path file, String text) throws IOException {

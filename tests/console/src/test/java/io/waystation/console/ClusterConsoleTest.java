@@ -205,7 +205,7 @@ final class ClusterConsoleTest {
         browser.click("#submit");
         browser.until("the result of " + action, () -> !browser.notifications().isEmpty());
         String notifications = browser.notifications();
-        assertTrue(notifications.contains(result), notifications);
+        assertTrue(ShownText.contains(notifications, result), notifications);
     }
 
     /**

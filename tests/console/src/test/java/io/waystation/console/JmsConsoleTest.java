@@ -68,7 +68,7 @@ final class JmsConsoleTest {
             assertEquals(404, api.call("GET", path, ""));
             assertEquals(200, api.call("PUT", path, "{\"messagesMax\": 5}"));
             assertEquals(200, api.call("PUT", path, ""));
-            assertTrue(api.get(path).contains("\"messagesMax\":5"));
+            assertTrue(ShownText.contains(api.get(path), "\"messagesMax\":5"));
             assertEquals(400, api.call("POST", path + "/purge", "{\"selektor\": \"a = 1\"}"));
             assertEquals(400, api.call("POST", path + "/purge?selector=a", ""));
         }
@@ -170,7 +170,9 @@ final class JmsConsoleTest {
         browser.picture("jms-browser");
 
         browser.click("#next-page");
-        browser.until("the second page", () -> browser.firstRow("#messages").contains("order-100"));
+        browser.until(
+                "the second page",
+                () -> ShownText.contains(browser.firstRow("#messages"), "order-100"));
         browser.see("#next-page[disabled]");
         browser.click("#previous-page");
         browser.seeText("#messages", "<b>hello</b>");
@@ -241,7 +243,11 @@ final class JmsConsoleTest {
     private void awaitAttribute(String queue, String name, long value) {
         Awaitility.await()
                 .atMost(Duration.ofMillis(TIMEOUT_MS))
-                .until(() -> api.get("/jms/queues/" + queue).contains("\"" + name + "\":" + value));
+                .until(
+                        () ->
+                                ShownText.contains(
+                                        api.get("/jms/queues/" + queue),
+                                        "\"" + name + "\":" + value));
     }
 
     private record Branch() implements Xid {

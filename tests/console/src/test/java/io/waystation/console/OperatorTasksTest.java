@@ -85,7 +85,7 @@ final class OperatorTasksTest {
         browser.go("/messages");
         browser.type("#topic", HISTORY);
         browser.seeText("#page-status", "1–50 of 10,000");
-        assertTrue(browser.firstRow("#messages").contains("order-9999"));
+        assertTrue(ShownText.contains(browser.firstRow("#messages"), "order-9999"));
         browser.clickCell("#messages", "order-9999");
         browser.seeText("#detail", "\"orderId\" : 9999");
         browser.picture("manual-messages");
@@ -131,7 +131,9 @@ final class OperatorTasksTest {
         try (RocketClient rocket = ClientVersion.V5_5_0.connect(cluster.nodes().nameServers())) {
             rocket.pushConsumer(
                     PushOptions.of(FAILING, REFUNDS).retriedAtMost(0), message -> false);
-            cluster.await("1,000 dead letters", () -> api.get(route).contains("\"pending\":1000"));
+            cluster.await(
+                    "1,000 dead letters",
+                    () -> ShownText.contains(api.get(route), "\"pending\":1000"));
         }
         browser.go("/groups/details?name=" + FAILING);
         browser.seeText("#dead-letter-count", "1,000 / 1,000");

@@ -71,6 +71,6 @@ record SitesPage(Browser browser) {
 
     private void expect(String result) {
         browser.until("a result", () -> !browser.notifications().isEmpty());
-        assertTrue(browser.notifications().contains(result), browser.notifications());
+        assertTrue(ShownText.contains(browser.notifications(), result), browser.notifications());
     }
 }

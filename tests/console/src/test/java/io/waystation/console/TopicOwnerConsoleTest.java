@@ -133,7 +133,7 @@ final class TopicOwnerConsoleTest {
         signIn(asTeam);
         browser.go("/topics/details?name=" + topic);
         browser.seeText("#flow", "Refused");
-        browser.seeText("#refusals", "its storage quota is 1");
+        browser.seeText("#refusals", "its storage quota is 1.0 KiB");
         browser.seeText("#scheduled-count", "25");
         browser.seeText("#half-count", "3");
         browser.seeText("#senders", "shop");

@@ -30,7 +30,7 @@ record TopologyPage(Browser browser) {
         browser.seeText("#preview", preview);
         browser.click("#submit");
         browser.until("a result", () -> !browser.notifications().isEmpty());
-        if (!browser.notifications().contains(result)) {
+        if (!ShownText.contains(browser.notifications(), result)) {
             throw new AssertionError(
                     "Expected '" + result + "', but got: " + browser.notifications());
         }
