@@ -111,8 +111,8 @@ final class Job {
 
     /** Ends the JVM, and the processes that it has left behind. Thread-safe. */
     void kill() {
+        descendants.killAll(process);
         process.destroyForcibly().onExit().join();
-        descendants.killAll();
     }
 
     private void failRest(String cause) {

@@ -19,6 +19,7 @@ final class Scheduler {
     private final double cores;
     private final Listener listener;
     private final List<Job> running = new ArrayList<>();
+    private boolean isAborted;
 
     /** Receives the progress, on the thread that calls {@link #run}. */
     interface Listener {
@@ -50,6 +51,9 @@ final class Scheduler {
     }
 
     private synchronized void step(List<Batch> waiting) throws IOException {
+        if (isAborted) {
+            return;
+        }
         for (Job job : List.copyOf(running)) {
             if (job.poll()) {
                 running.remove(job);
@@ -68,6 +72,7 @@ final class Scheduler {
 
     /** Halts with the lock held, so that an interrupted class is not recorded as failed. */
     private synchronized void abort() {
+        isAborted = true;
         if (!running.isEmpty()) {
             running.forEach(Job::kill);
             Runtime.getRuntime().halt(1);

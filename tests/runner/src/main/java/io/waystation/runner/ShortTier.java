@@ -27,12 +27,25 @@ public final class ShortTier implements Scheduler.Listener {
 
     /** Runs in the root of the source tree, and takes {@code -Dkey=value} and {@code --cores N}. */
     public static void main(String[] arguments) throws IOException, InterruptedException {
+        // A signal that only Maven receives must also end the tests.
+        ProcessHandle.current().parent().ifPresent(ShortTier::exitWith);
         try {
             System.exit(new ShortTier(System.out).run(Options.parse(arguments)) ? 0 : 1);
         } catch (RunnerException e) {
             System.err.println(e.getMessage());
             System.exit(2);
         }
+    }
+
+    private static void exitWith(ProcessHandle parent) {
+        // A callback would block the common pool, which the shutdown hook needs.
+        Thread.ofPlatform()
+                .daemon()
+                .start(
+                        () -> {
+                            parent.onExit().join();
+                            System.exit(1);
+                        });
     }
 
     boolean run(Options options) throws IOException, InterruptedException {
