@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 final class Catalog {
 
     /** This suite runs only if it or one of its classes is named. */
-    private static final String ON_REQUEST = "old-releases";
+    static final String ON_REQUEST = "old-releases";
 
     private final TestJvms jvms;
     private final Map<String, List<Unit>> listed = new HashMap<>();
@@ -33,11 +33,13 @@ final class Catalog {
         return listed;
     }
 
+    List<Unit> all() throws IOException, InterruptedException {
+        return unitsOf(jvms.reactor().modulesWithTests());
+    }
+
     /** Returns the units that run unless the user names some. */
     List<Unit> defaults() throws IOException, InterruptedException {
-        return unitsOf(jvms.reactor().modulesWithTests()).stream()
-                .filter(unit -> !unit.suite().equals(ON_REQUEST))
-                .toList();
+        return all().stream().filter(unit -> !unit.suite().equals(ON_REQUEST)).toList();
     }
 
     /** Returns the units of {@code SUITE}, {@code [SUITE:]MODULE} or {@code [SUITE:]CLASS}. */

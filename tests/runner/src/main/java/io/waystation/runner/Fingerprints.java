@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -14,13 +15,15 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
 /**
  * Identifies the sources that the tests of each module depend on: the module's own files, the files
- * of the modules before it without their tests, and the files of no module. Documentation does not
- * count. The result is the same on every machine. Immutable.
+ * of the modules before it without their tests, and the files of no module. A document counts only
+ * for the suites that the {@link PathTable} gives it. The result is the same on every machine.
+ * Immutable.
  */
 final class Fingerprints {
     private static final int BYTES = 6;
@@ -30,6 +33,7 @@ final class Fingerprints {
             List.of("docs/", ".ci/", ".github/", ".gitignore", "tests/qualify", Summary.FILE);
 
     private final Map<String, String> byModule = new HashMap<>();
+    private final List<Document> documents = new ArrayList<>();
 
     /** A file, its module or an empty string, and the digest of its name and content. */
     private record Source(String name, String module, String digest) {
@@ -38,19 +42,24 @@ final class Fingerprints {
         }
     }
 
+    /** A file that counts only for the units that its row selects. */
+    private record Document(PathTable.Rule rule, String digest) {}
+
     /** Reads the given files, which are relative to the root. */
-    Fingerprints(Reactor reactor, Collection<String> files) throws IOException {
-        Set<Source> sources = new TreeSet<>(Comparator.comparing(Source::name));
-        for (String name : files) {
+    Fingerprints(Reactor reactor, PathTable table, Collection<String> files) throws IOException {
+        List<Source> sources = new ArrayList<>();
+        for (String name : new TreeSet<>(files)) {
             Path file = reactor.root().resolve(name);
-            if (isInput(name) && Files.isRegularFile(file)) {
-                MessageDigest digest = sha256();
-                digest.update(name.getBytes(UTF_8));
-                sources.add(
-                        new Source(
-                                name,
-                                moduleOf(name, reactor),
-                                HexFormat.of().formatHex(digest.digest(Files.readAllBytes(file)))));
+            if (!Files.isRegularFile(file)) {
+                continue;
+            }
+            if (isInput(name)) {
+                sources.add(new Source(name, moduleOf(name, reactor), digestOf(name, file)));
+                continue;
+            }
+            Optional<PathTable.Rule> rule = table.ruleOf(name);
+            if (rule.isPresent() && !rule.get().names().isEmpty()) {
+                documents.add(new Document(rule.get(), digestOf(name, file)));
             }
         }
         for (String module : reactor.modulesWithTests()) {
@@ -58,26 +67,26 @@ final class Fingerprints {
         }
     }
 
-    /** Reads the files that Git tracks, or would track. */
-    static Fingerprints ofWorkingTree(Reactor reactor) throws IOException, InterruptedException {
-        Process git =
-                new ProcessBuilder("git", "ls-files", "-coz", "--exclude-standard")
-                        .directory(reactor.root().toFile())
-                        .redirectError(ProcessBuilder.Redirect.INHERIT)
-                        .start();
-        String names = new String(git.getInputStream().readAllBytes(), UTF_8);
-        if (git.waitFor() != 0) {
-            throw new RunnerException("Failed to list the sources; this needs a Git clone.");
+    String of(Unit unit) {
+        String ofModule = Objects.requireNonNull(byModule.get(unit.module()), unit.module());
+        List<Document> read = documents.stream().filter(each -> each.rule.selects(unit)).toList();
+        if (read.isEmpty()) {
+            return ofModule;
         }
-        return new Fingerprints(reactor, List.of(names.split("\0", -1)));
+        MessageDigest digest = sha256();
+        digest.update(ofModule.getBytes(UTF_8));
+        read.forEach(document -> digest.update(document.digest.getBytes(UTF_8)));
+        return HexFormat.of().formatHex(digest.digest(), 0, BYTES);
     }
 
-    String of(String module) {
-        return Objects.requireNonNull(byModule.get(module), module);
+    private static String digestOf(String name, Path file) throws IOException {
+        MessageDigest digest = sha256();
+        digest.update(name.getBytes(UTF_8));
+        return HexFormat.of().formatHex(digest.digest(Files.readAllBytes(file)));
     }
 
     private static boolean isInput(String name) {
-        return !name.endsWith(".md") && IGNORED.stream().noneMatch(name::startsWith);
+        return !PathTable.isMarkdown(name) && IGNORED.stream().noneMatch(name::startsWith);
     }
 
     private static String moduleOf(String file, Reactor reactor) {
@@ -87,7 +96,7 @@ final class Fingerprints {
                 .orElse("");
     }
 
-    private static String fingerprint(String module, Set<Source> sources, Reactor reactor) {
+    private static String fingerprint(String module, List<Source> sources, Reactor reactor) {
         Set<String> upstream = reactor.upstreamOf(module);
         // A module can run the tests of another, on different libraries.
         String tests = reactor.root().relativize(reactor.testSources(module)) + "/";

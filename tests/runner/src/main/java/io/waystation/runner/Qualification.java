@@ -20,7 +20,9 @@ import java.util.stream.Collectors;
 public final class Qualification {
     private final Options options;
     private final Reactor reactor = new Reactor(Path.of(""));
-    private final Fingerprints sources = Fingerprints.ofWorkingTree(reactor);
+    private final Git git = new Git(reactor.root());
+    private final PathTable table = PathTable.read(reactor.root());
+    private final Fingerprints sources = new Fingerprints(reactor, table, git.files());
     private final Summary summary = new Summary(reactor.root().resolve(Summary.FILE));
     private final TestJvms jvms;
 
@@ -44,8 +46,13 @@ public final class Qualification {
 
     private boolean run() throws IOException, InterruptedException {
         Catalog catalog = new Catalog(jvms);
-        Set<Unit> selected =
-                new TreeSet<>(options.names().isEmpty() ? catalog.defaults() : List.of());
+        Set<Unit> selected = new TreeSet<>();
+        if (!options.since().isEmpty()) {
+            Set<String> changes = git.changesSince(options.since());
+            selected.addAll(new Selection(reactor, table, catalog.all()).of(changes, System.out));
+        } else if (options.names().isEmpty()) {
+            selected.addAll(catalog.defaults());
+        }
         Set<Unit> named = new HashSet<>();
         for (String name : options.names()) {
             selected.addAll(catalog.select(name));
@@ -72,11 +79,11 @@ public final class Qualification {
         return options.has(Options.AGAIN)
                 || options.has(Options.FAILED)
                 || !isRecorded()
-                || !summary.isDone(unit, sources.of(unit.module()));
+                || !summary.isDone(unit, sources.of(unit));
     }
 
     private Row row(Unit unit) {
-        return unrecorded.getOrDefault(unit, summary.row(unit, sources.of(unit.module())));
+        return unrecorded.getOrDefault(unit, summary.row(unit, sources.of(unit)));
     }
 
     private void execute(Collection<Unit> units) throws IOException, InterruptedException {
@@ -105,7 +112,7 @@ public final class Qualification {
                                 ? note + " (" + reactor.root().relativize(log) + ")"
                                 : note);
         if (isRecorded()) {
-            summary.add(unit, sources.of(unit.module()), noted);
+            summary.add(unit, sources.of(unit), noted);
             try {
                 summary.write();
             } catch (IOException e) {

@@ -16,6 +16,7 @@ final class Reactor {
     private final Pom parent;
     private final Map<String, Pom> poms = new LinkedHashMap<>();
     private final Map<String, List<String>> dependencies = new HashMap<>();
+    private final Map<String, Path> testSources = new HashMap<>();
 
     Reactor(Path root) {
         this.root = root.toAbsolutePath().normalize();
@@ -54,6 +55,10 @@ final class Reactor {
     }
 
     Path testSources(String module) {
+        return testSources.computeIfAbsent(module, this::readTestSources);
+    }
+
+    private Path readTestSources(String module) {
         String relative = pom(module).text("build/testSourceDirectory").orElse("src/test/java");
         return root.resolve(module).resolve(relative).normalize();
     }

@@ -1,6 +1,7 @@
 package io.waystation.runner;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,15 +42,31 @@ final class FingerprintsTest {
         assertEquals(
                 outdated,
                 MODULES.stream()
-                        .filter(module -> !before.of(module).equals(after.of(module)))
+                        .filter(module -> !before.of(unit(module)).equals(after.of(unit(module))))
                         .collect(Collectors.joining(" ")));
     }
 
     @Test
     void equalSourcesHaveEqualFingerprintsInAnotherDirectory() throws IOException {
         assertEquals(
-                read(create(root.resolve("here"))).of("top"),
-                read(create(root.resolve("there"))).of("top"));
+                read(create(root.resolve("here"))).of(unit("top")),
+                read(create(root.resolve("there"))).of(unit("top")));
+    }
+
+    @Test
+    void aPageWithCommandsOutdatesOnlyTheSuiteThatRunsThem() throws IOException {
+        Unit reader = new Unit("recovery", "top", "FirstTest");
+        write(root.resolve("docs/recovery.md"), "waystation start");
+        Fingerprints before = read(create(root));
+        write(root.resolve("docs/recovery.md"), "waystation run");
+        Fingerprints after = read(root);
+
+        assertNotEquals(before.of(reader), after.of(reader));
+        assertEquals(before.of(unit("top")), after.of(unit("top")));
+    }
+
+    private static Unit unit(String module) {
+        return new Unit(Unit.SHORT, module, "FirstTest");
     }
 
     private static Path create(Path tree) throws IOException {
@@ -76,6 +93,7 @@ final class FingerprintsTest {
         try (Stream<Path> files = Files.walk(tree)) {
             return new Fingerprints(
                     new Reactor(tree),
+                    PathTable.parse(List.of("docs/ ->", "docs/recovery.md -> recovery")),
                     files.map(file -> tree.relativize(file).toString()).toList());
         }
     }

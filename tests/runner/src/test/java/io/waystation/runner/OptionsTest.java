@@ -21,7 +21,15 @@ final class OptionsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"--cores", "--cores many", "--agian", "--again --failed"})
+    @ValueSource(
+            strings = {
+                "--cores",
+                "--cores many",
+                "--agian",
+                "--again --failed",
+                "--since",
+                "--since --report"
+            })
     void refusesBadUsage(String arguments) {
         assertThrows(RunnerException.class, () -> Options.parse(arguments.split(" ")));
     }
