@@ -28,7 +28,12 @@ import java.util.concurrent.TimeUnit;
 @Tag("site-loss")
 @Timeout(value = 45, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class SiteLossTest {
-    private static final int ROUNDS = Integer.getInteger("siteLoss.rounds", 10);
+
+    /**
+     * In two rounds, each site is lost once, and the second failover is to a site that returned.
+     */
+    private static final int ROUNDS = Integer.getInteger("siteLoss.rounds", 2);
+
     private static final Duration LATENCY = Duration.ofMillis(5);
     private static final ClusterPlan PLAN =
             new ClusterPlan(3, 2, "sync", Map.of("dr.mode", "sync"), SiteLayout.TWO_AND_WITNESS);

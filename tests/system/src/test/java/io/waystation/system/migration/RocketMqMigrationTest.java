@@ -36,6 +36,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -73,14 +75,21 @@ final class RocketMqMigrationTest {
     private MigratingShop shop;
     private String operated = "n2";
 
-    @Test
-    void from49() throws Exception {
-        migrateFrom(ClientVersion.V4_9_8, Shape.TWO_MASTERS);
+    /** The default is 4.9, because the other tests of migrations start from 5.5. */
+    static List<String> sourceVersions() {
+        return List.of(System.getProperty("migration.from", "4.9").split(",", -1));
     }
 
-    @Test
-    void from55() throws Exception {
-        migrateFrom(ClientVersion.V5_5_0, Shape.MASTER_AND_SLAVE);
+    @ParameterizedTest
+    @MethodSource("sourceVersions")
+    void migratesWhileMastersAreLost(String sourceVersion) throws Exception {
+        switch (sourceVersion) {
+            case "4.9" -> migrateFrom(ClientVersion.V4_9_8, Shape.TWO_MASTERS);
+            case "5.5" -> migrateFrom(ClientVersion.V5_5_0, Shape.MASTER_AND_SLAVE);
+            default ->
+                    throw new IllegalArgumentException(
+                            "migration.from must list 4.9 or 5.5, but has " + sourceVersion);
+        }
     }
 
     /** These clients poll routes every 30 seconds, and rebalance every 20. */

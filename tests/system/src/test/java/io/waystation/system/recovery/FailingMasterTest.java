@@ -38,8 +38,11 @@ final class FailingMasterTest {
     private static final String TOPIC = "Orders";
     private static final String LIMITED_TOPIC = "Limited";
     private static final Duration TAKEOVER_MAX = Duration.ofSeconds(15);
+
+    /** By default, it lasts four times as long as the replacement of a slow master may take. */
     private static final Duration OVERLOAD =
-            Duration.ofSeconds(Long.getLong("overload.seconds", 300));
+            Duration.ofSeconds(Long.getLong("overload.seconds", 60));
+
     private static final int OVERLOAD_SENDERS = 256;
     private static final ProducerOptions CLIENT_DEFAULTS =
             ProducerOptions.of("shop").timeoutMs(3_000).pollMs(30_000);
