@@ -45,6 +45,14 @@ final class PackageUpgradeTest {
     @Test
     @Tag("full")
     @Tag("old-releases")
+    void noSendFailsAndNoMessageIsLostFromTheFourthRelease(@TempDir Path directory)
+            throws Exception {
+        upgrade(PreviousPackage.FOURTH, directory);
+    }
+
+    @Test
+    @Tag("full")
+    @Tag("old-releases")
     void noSendFailsAndNoMessageIsLostFromTheThirdRelease(@TempDir Path directory)
             throws Exception {
         upgrade(PreviousPackage.THIRD, directory);

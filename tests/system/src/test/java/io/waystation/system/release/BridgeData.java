@@ -6,13 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-import javax.jms.ConnectionFactory;
 import javax.jms.JMSConsumer;
 import javax.jms.JMSContext;
 import javax.jms.JMSException;
@@ -27,8 +25,7 @@ import javax.jms.Message;
  */
 record BridgeData(Deployment nodes) {
     private static final String BROKER = "/bridge-brokers/old";
-    private static final String FACTORY = "io.waystation.jms.WaystationConnectionFactory";
-    private static final String CLIENT = "jms-javax";
+    private static final String UPLOADS = "plugins/.cluster/migration-jms";
     private static final List<Route> ROUTES =
             List.of(
                     new Route("inbound", "OLD.REQUESTS", "NEW.REQUESTS"),
@@ -55,7 +52,7 @@ record BridgeData(Deployment nodes) {
 
     /** Returns whether a file in a node's home is the uploaded client of a release. */
     static boolean isClient(Path file, Release release) throws IOException {
-        return Files.mismatch(file, release.jar(CLIENT)) < 0;
+        return Files.mismatch(file, release.jar(JmsClient.MODULE)) < 0;
     }
 
     void write(ConsoleApi api) throws Exception {
@@ -70,11 +67,11 @@ record BridgeData(Deployment nodes) {
                         "password",
                         ConsoleApi.SECRET,
                         "factoryClass",
-                        FACTORY));
+                        JmsClient.FACTORY));
         api.upload(BROKER + "/files/api.jar", Files.readAllBytes(Release.jmsApi("javax")));
         uploadClient(api);
-        try (URLClassLoader loader = clientLoader();
-                JMSContext jms = connect(loader)) {
+        try (JmsClient client = new JmsClient(nodes);
+                JMSContext jms = client.factory().createContext()) {
             for (Route route : ROUTES) {
                 api.post("/bridges", route.definition());
                 jms.createProducer()
@@ -85,6 +82,35 @@ record BridgeData(Deployment nodes) {
                 awaitDepth(api, route.source(), 0);
             }
         }
+    }
+
+    /** Keeps the client, which has several megabytes, out of the backups that follow. */
+    void deleteClient(ConsoleApi api) throws Exception {
+        List<Path> copies = copies(api, "client.jar");
+        api.delete(BROKER + "/files/client.jar");
+        // A node would keep the unused file for ten minutes, and include it in its backups.
+        for (Path copy : copies) {
+            Files.deleteIfExists(copy);
+        }
+    }
+
+    /** Checks that a restore has brought back the bridges as stopped, with the uploaded API. */
+    void verifyRestored(ConsoleApi api) {
+        Deployment.eventually()
+                .until(
+                        () -> api.get("/bridges").findValuesAsText("state"),
+                        List.of("STOPPED", "STOPPED")::equals);
+        for (Path copy : copies(api, "api.jar")) {
+            Deployment.eventually().alias(copy.toString()).until(() -> Files.exists(copy));
+        }
+    }
+
+    /** Returns where each node stores an uploaded file. */
+    private List<Path> copies(ConsoleApi api, String file) {
+        String sha256 = api.get("/bridge-brokers").requiredAt("/0/files/" + file).asText();
+        return nodes.nodes().stream()
+                .map(node -> nodes.cluster().home(node).resolve(UPLOADS).resolve(sha256))
+                .toList();
     }
 
     void verify(ConsoleApi api) throws Exception {
@@ -99,8 +125,8 @@ record BridgeData(Deployment nodes) {
         String refusal =
                 assertThrows(IOException.class, () -> api.delete("/bridges/inbound")).getMessage();
         assertTrue(refusal.contains("requests"), refusal);
-        try (URLClassLoader loader = clientLoader();
-                JMSContext jms = connect(loader)) {
+        try (JmsClient client = new JmsClient(nodes);
+                JMSContext jms = client.factory().createContext()) {
             for (Route route : ROUTES) {
                 Message request = expect(jms, route.target(), "request");
                 jms.createProducer()
@@ -115,7 +141,9 @@ record BridgeData(Deployment nodes) {
     }
 
     private void uploadClient(ConsoleApi api) throws Exception {
-        api.upload(BROKER + "/files/client.jar", Files.readAllBytes(nodes.release().jar(CLIENT)));
+        api.upload(
+                BROKER + "/files/client.jar",
+                Files.readAllBytes(nodes.release().jar(JmsClient.MODULE)));
     }
 
     private static void awaitDepth(ConsoleApi api, String queue, int depth) {
@@ -134,17 +162,5 @@ record BridgeData(Deployment nodes) {
 
     private String url() {
         return "waystation://" + nodes.cluster().nameServers().replace(';', ',');
-    }
-
-    private URLClassLoader clientLoader() throws IOException {
-        return nodes.release().classLoaderSharing(CLIENT, "javax.jms.");
-    }
-
-    private JMSContext connect(ClassLoader loader) throws ReflectiveOperationException {
-        return loader.loadClass(FACTORY)
-                .asSubclass(ConnectionFactory.class)
-                .getConstructor(String.class)
-                .newInstance(url())
-                .createContext(ConsoleApi.USER, ConsoleApi.SECRET);
     }
 }

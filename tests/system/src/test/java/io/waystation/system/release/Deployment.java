@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -139,6 +140,16 @@ final class Deployment implements AutoCloseable {
     void start() {
         cluster.start(TIMEOUT);
         cluster.awaitInSync(TIMEOUT);
+    }
+
+    /** Shifts the clocks of all nodes from their next start on. */
+    void shiftClocks(Duration offset) throws IOException {
+        String file = "etc/jvm.options";
+        List<String> flags = new ArrayList<>(Files.readAllLines(release.tree().resolve(file)));
+        flags.add("-Dwaystation.clock.offsetMs=" + offset.toMillis());
+        for (String node : nodes()) {
+            Files.write(cluster.home(node).resolve(file), flags);
+        }
     }
 
     /** Restarts one node with the given release, and waits until all replicas are in sync. */
@@ -316,6 +327,16 @@ final class Deployment implements AutoCloseable {
         return ClientOptions.of(nameServers)
                 .tls(cluster.clientTls())
                 .credentials(new Credentials(ConsoleApi.USER, ConsoleApi.SECRET));
+    }
+
+    /** Returns the URL of a JMS connection, with the credentials and the CA that it needs. */
+    String jmsUrl() {
+        return "waystation://%s?connectTimeoutMs=120000&user=%s&password=%s%s"
+                .formatted(
+                        cluster.nameServers().replace(';', ','),
+                        ConsoleApi.USER,
+                        ConsoleApi.SECRET,
+                        enforcesTls() ? "&trustStore=" + directory.resolve(Fixture.AUTHORITY) : "");
     }
 
     ConsoleApi api() throws IOException {

@@ -29,6 +29,13 @@ final class DrainedUpgradeTest {
         upgrade(Released.LATEST);
     }
 
+    @Test
+    @Tag("full")
+    @Tag("old-releases")
+    void failsNoSendFromTheFourthRelease() throws Exception {
+        upgrade(Released.FOURTH);
+    }
+
     /** The command waits for the clients on behalf of these nodes, which stop without waiting. */
     @Test
     @Tag("full")

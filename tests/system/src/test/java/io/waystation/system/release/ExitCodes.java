@@ -72,6 +72,16 @@ final class ExitCodes {
                     "role list",
                     "secrets rotate-cluster-secret");
 
+    private static final List<String> RUNNING_AT_LEVEL_FIVE =
+            List.of(
+                    "topic duplicate-window Codes 600",
+                    "topic duplicate-window Codes 28801",
+                    "topic duplicate-window Missing 600",
+                    "retention limits Codes",
+                    "retention removals Codes",
+                    "retention scheduled Codes",
+                    "cluster load-balancer");
+
     private ExitCodes() {}
 
     static Path golden(Released release) {
@@ -97,6 +107,9 @@ final class ExitCodes {
         }
         if (commands.hasLevelFour()) {
             running.addAll(RUNNING_AT_LEVEL_FOUR);
+        }
+        if (commands.hasLevelFive()) {
+            running.addAll(RUNNING_AT_LEVEL_FIVE);
         }
         for (String command : running) {
             lines.add(

@@ -31,13 +31,19 @@ import java.util.zip.ZipOutputStream;
  * An archive of node data directories, together with their expected content. The data was written
  * by nodes of an earlier release, which were then killed.
  *
- * @param name the name of the replication strategy that the nodes used, or {@link #SITES} for the
- *     two-site fixture
+ * @param name the name of the replication strategy that the nodes used, or {@link #SITES} or {@link
+ *     #GROUPS}
  */
 record Fixture(Released release, String name) {
 
     /** The name of the fixture with two linked sites. */
     static final String SITES = "sites";
+
+    /**
+     * The name of the fixture with two broker groups. It has only the {@link SampleData}, the
+     * {@link ReaderData} and the {@link BalancerData}.
+     */
+    static final String GROUPS = "groups";
 
     /**
      * The file with the CA certificate that clients trust. It exists only if the nodes enforce TLS.
@@ -70,6 +76,12 @@ record Fixture(Released release, String name) {
 
     /** Creates stopped, empty nodes with this fixture's topology. */
     Deployment deploy(Release program, Path directory) {
+        if (name.equals(GROUPS)) {
+            return new Deployment(
+                    program,
+                    Deployment.plan("sync", 2, RotatedSecrets.CLUSTER_SETTINGS),
+                    directory);
+        }
         Map<String, String> settings = new HashMap<>();
         if (release.hasLevelFour()) {
             settings.putAll(SparseData.SETTINGS);
@@ -86,8 +98,12 @@ record Fixture(Released release, String name) {
         return release.hasLevelFour() && List.of("single", "sync").contains(name);
     }
 
-    /** Returns whether the nodes have the {@link EchoPlugin} and have taken a cluster backup. */
-    boolean hasPluginAndClusterBackup() {
+    /** Returns whether the nodes have the {@link EchoPlugin}. */
+    boolean hasEchoPlugin() {
+        return hasClusterBackup() || (release.hasLevelFive() && name.equals("single"));
+    }
+
+    boolean hasClusterBackup() {
         return release.hasLevelThree() && name.equals("sync");
     }
 
@@ -198,6 +214,10 @@ record Fixture(Released release, String name) {
                                         contains(actual, recorded),
                                         () -> path + ": " + actual + " lacks " + recorded);
                             });
+            if (name.equals(GROUPS)) {
+                verifyGroups(nodes, api, client, expected.data());
+                return;
+            }
             if (name.equals(SITES)) {
                 // Only the primary site's API lists the topic policies.
                 verifyLevelFourSettings(nodes, api);
@@ -215,7 +235,7 @@ record Fixture(Released release, String name) {
             if (release.hasLevelThree()) {
                 new LevelThreeData(nodes, nodes.release()).verify(api);
             }
-            if (hasPluginAndClusterBackup()) {
+            if (hasEchoPlugin()) {
                 EchoPlugin.verify(nodes, api);
             }
             if (release.hasLevelFour()) {
@@ -229,6 +249,30 @@ record Fixture(Released release, String name) {
                 new BridgeData(nodes).verify(api);
             }
         }
+        // Only the primary site's API lists the removed messages.
+        String primary = name.equals(SITES) ? "b1" : Deployment.FIRST;
+        try (ConsoleApi api = new ConsoleApi(nodes.cluster().home(primary))) {
+            verifyLevelFive(nodes, api, expected.data());
+        }
+    }
+
+    private static void verifyGroups(
+            Deployment nodes, ConsoleApi api, Waystation client, SampleData data) throws Exception {
+        nodes.awaitWritable();
+        data.verify(client);
+        new ReaderData(nodes).verify();
+        new BalancerData(nodes).verify(api);
+    }
+
+    private void verifyLevelFive(Deployment nodes, ConsoleApi api, SampleData data)
+            throws Exception {
+        if (release.hasLevelFive()) {
+            api.signIn();
+            new LevelFiveData(nodes).verify(api);
+            try (JmsBacklog backlog = new JmsBacklog(nodes)) {
+                backlog.verify(api, data.becomesDue());
+            }
+        }
     }
 
     private void verifyLevelFourSettings(Deployment nodes, ConsoleApi api) throws Exception {
@@ -239,7 +283,7 @@ record Fixture(Released release, String name) {
     }
 
     /** Verifies the content, beyond the {@link SampleData}, of a backup that was restored. */
-    void verifyRestored(Deployment nodes, ConsoleApi api) throws Exception {
+    void verifyRestored(Deployment nodes, ConsoleApi api, Expected expected) throws Exception {
         if (release.hasLevelTwo()) {
             api.signIn();
             new JmsData(nodes, nodes.release(), "").verify(api);
@@ -251,13 +295,28 @@ record Fixture(Released release, String name) {
             new SparseData(nodes).verifyRestored();
             new LevelFourData(nodes).verify(api);
         }
+        verifyLevelFive(nodes, api, expected.data());
+        if (release.hasLevelFive()) {
+            verifyRestoredAttachments(nodes, api, expected);
+        }
+    }
+
+    private void verifyRestoredAttachments(Deployment nodes, ConsoleApi api, Expected expected)
+            throws IOException {
+        LevelFiveData.verifyRestoredAuditLog(api, expected.responses().get(LevelFiveData.AUDIT));
+        if (hasEchoPlugin()) {
+            EchoPlugin.verify(nodes, api);
+        }
+        if (hasOptionalPlugins()) {
+            new BridgeData(nodes).verifyRestored(api);
+        }
     }
 
     /**
      * Returns whether {@code actual} contains {@code recorded}. Additional fields and elements are
      * allowed.
      */
-    private static boolean contains(JsonNode actual, JsonNode recorded) {
+    static boolean contains(JsonNode actual, JsonNode recorded) {
         if (recorded.isArray()) {
             return recorded.valueStream()
                     .allMatch(

@@ -50,6 +50,9 @@ final class JavaApi {
                             "spring-boot-starter",
                             "spring-boot3-starter"));
         }
+        if (release.hasLevelFive()) {
+            modules.add("test");
+        }
         return modules;
     }
 
@@ -67,6 +70,8 @@ final class JavaApi {
                     describe(release, module, "[^-]+/sofamq/(?!.*TransactionHelper)[^-]+");
             // OpenTelemetryInterceptor cannot be loaded without OpenTelemetry.
             case "client" -> describe(release, module, "io/waystation/(?!.*OpenTelemetry)[^-]+");
+            // The other classes cannot be loaded without JUnit, Spring or Testcontainers.
+            case "test" -> describe(release, module, "[^-]+/(TestBroker|WaystationTest)[^-]*");
             default -> describe(release, module, "io/waystation/[^-]+");
         };
     }

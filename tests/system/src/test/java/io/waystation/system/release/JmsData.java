@@ -14,7 +14,6 @@ import io.waystation.system.server.Locations;
 
 import java.io.File;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 
@@ -73,14 +72,6 @@ record JmsData(Deployment nodes, Release provider, String name) {
     }
 
     private void run(String step) throws IOException, InterruptedException {
-        Path authority = nodes.directory().resolve(Fixture.AUTHORITY);
-        String url =
-                "waystation://%s?connectTimeoutMs=120000&user=%s&password=%s%s"
-                        .formatted(
-                                nodes.cluster().nameServers().replace(';', ','),
-                                ConsoleApi.USER,
-                                ConsoleApi.SECRET,
-                                Files.exists(authority) ? "&trustStore=" + authority : "");
         Release.execute(
                 new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -90,7 +81,7 @@ record JmsData(Deployment nodes, Release provider, String name) {
                         provider.jar("jms-javax") + File.pathSeparator + Release.jmsApi("javax"),
                         PROGRAM.toString(),
                         step,
-                        url,
+                        nodes.jmsUrl(),
                         name));
     }
 }

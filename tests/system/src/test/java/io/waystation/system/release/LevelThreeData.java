@@ -64,7 +64,8 @@ record LevelThreeData(Deployment nodes, Release driver) {
         new OpenMessagingData(nodes, driver).verify();
         assertEquals(List.of("rotated"), api.get("/key-rotations").findValuesAsText("accessKey"));
         assertEquals(RATE, api.get("/quotas").findPath("messagesPerSecond").asInt());
-        assertEquals("DEAD.{name}", api.get("/jms/policies").findPath("deadLetterQueue").asText());
+        List<String> queues = api.get("/jms/policies").findValuesAsText("deadLetterQueue");
+        assertTrue(queues.contains("DEAD.{name}"), queues::toString);
         String certificates = api.get("/client-certificates").toString();
         assertTrue(AUTHORITIES.stream().allMatch(certificates::contains), certificates);
     }

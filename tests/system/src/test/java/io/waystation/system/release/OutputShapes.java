@@ -117,6 +117,15 @@ final class OutputShapes {
                     "/groups/Billing/heads");
     private static final List<String> LEVEL_FOUR_COMMANDS =
             List.of("retention list", "storage list", "storage disks", "operation list");
+    private static final List<String> LEVEL_FIVE_PATHS =
+            List.of(
+                    "/topics/Orders/summary",
+                    "/topics/Timers/scheduled",
+                    LevelFiveData.REMOVALS,
+                    "/groups/Billing/summary",
+                    "/roles/team/webhook");
+    private static final List<String> LEVEL_FIVE_COMMANDS =
+            List.of("retention limits Capped", "retention removals Purged");
     private static final List<String> OPTIONAL_PLUGIN_PATHS =
             List.of("/migration", "/bridges", "/bridge-brokers");
     private static final String SEND = "send Orders text";
@@ -184,6 +193,10 @@ final class OutputShapes {
             List<String> inCluster = List.of("/configuration/effective", "/cluster/probes");
             addRequests(nodes, select(nodes, LEVEL_FOUR_PATHS, inCluster));
             addTables(nodes, LEVEL_FOUR_COMMANDS);
+        }
+        if (fixture.release().hasLevelFive()) {
+            addRequests(nodes, select(nodes, LEVEL_FIVE_PATHS, List.of("/cluster/load-balancer")));
+            addTables(nodes, LEVEL_FIVE_COMMANDS);
         }
         if (fixture.hasOptionalPlugins()) {
             addRequests(nodes, OPTIONAL_PLUGIN_PATHS);

@@ -16,7 +16,7 @@ import java.util.TreeMap;
 
 /** Upgrades a cluster of 1.0.0 whose topic policies overlap. */
 @Tag("full")
-@Tag("upgrade")
+@Tag("old-releases")
 @DisabledIfSystemProperty(named = "server", matches = "rocketmq")
 final class PolicyUpgradeTest {
     /** In 1.0.0, the size of {@code payments} has replaced the age of {@code pay*}. */

@@ -8,6 +8,7 @@ import java.nio.file.Path;
  */
 public enum PreviousPackage {
     LATEST(Released.LATEST),
+    FOURTH(Released.FOURTH),
     THIRD(Released.THIRD);
 
     private final Released release;

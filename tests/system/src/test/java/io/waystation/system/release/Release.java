@@ -108,13 +108,21 @@ record Release(Path tree) {
 
     /** Runs a {@code waystation} command that must succeed, and returns its standard output. */
     String run(Path home, String... arguments) throws IOException, InterruptedException {
-        // The status and backup commands write to System.out, so they need a separate process.
-        if (equals(CURRENT) && !List.of("status", "backup").contains(arguments[0])) {
+        if (equals(CURRENT) && !needsProcess(List.of(arguments))) {
             Outcome outcome = CommandLine.runOnNode(home, arguments);
             assertEquals(0, outcome.code(), () -> List.of(arguments) + ": " + outcome);
             return outcome.out();
         }
         return execute(command(home, arguments));
+    }
+
+    /**
+     * The status and backup commands write to System.out, and the list of removals has the columns
+     * that a script sees only if that stream is redirected.
+     */
+    private static boolean needsProcess(List<String> arguments) {
+        return List.of("status", "backup").contains(arguments.getFirst())
+                || arguments.contains("removals");
     }
 
     /** Runs a {@code waystation} command that may fail, and returns its exit code. */
@@ -214,6 +222,7 @@ record Release(Path tree) {
             case "jms-javax", "jms-jakarta" ->
                     List.of(jar(module), jmsApi(module.substring("jms-".length())));
             case "openmessaging" -> List.of(jar(module), jarOf("io.openmessaging.api.Message"));
+            case "test" -> List.of(jar(module));
             default -> jars("lib");
         };
     }

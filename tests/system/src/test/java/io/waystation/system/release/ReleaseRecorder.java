@@ -10,6 +10,7 @@ import io.waystation.client.Message;
 import io.waystation.client.Producer;
 import io.waystation.client.ProducerOptions;
 import io.waystation.client.Waystation;
+import io.waystation.drill.cluster.ClusterPlan;
 import io.waystation.drill.cluster.LocalCluster;
 
 import org.junit.jupiter.api.Test;
@@ -35,6 +36,7 @@ final class ReleaseRecorder {
 
     private static final Released RELEASE = Released.LATEST;
     private static final Duration DELAY = Duration.ofSeconds(80);
+    private static final Duration SHORT_DELAY = Duration.ofSeconds(30);
     private static final int UNCOMMITTED_SEND_MS = 400;
 
     @Test
@@ -68,6 +70,18 @@ final class ReleaseRecorder {
         record(new Fixture(RELEASE, Fixture.SITES), directory);
     }
 
+    @Test
+    void groups(@TempDir Path directory) throws Exception {
+        Fixture fixture = new Fixture(RELEASE, Fixture.GROUPS);
+        Files.createDirectories(RELEASE.recorded());
+        try (Deployment nodes = fixture.deploy(RELEASE.installed(), directory)) {
+            nodes.start();
+            Fixture.Expected expected = populateGroups(nodes);
+            nodes.cluster().killAll();
+            packAndVerify(fixture, nodes, expected);
+        }
+    }
+
     /**
      * Updates the golden files after requests were added to {@link OutputShapes}. The recorded
      * fixtures are left unchanged.
@@ -93,14 +107,13 @@ final class ReleaseRecorder {
             if (fixture.name().equals("sync")) {
                 quarantineATail(nodes);
             }
-            Fixture.Expected expected = populate(fixture, nodes);
-            nodes.cluster().killAll();
-            assertTrue(
-                    System.currentTimeMillis() < expected.data().dueMs(),
-                    "the timer has already fired");
-            fixture.pack(nodes, expected);
-            // The release that wrote the fixture must pass the same checks as its successors.
-            fixture.startAndVerify(nodes, expected);
+            Fixture.Expected expected;
+            // The backlog's consumer must hold its message until the nodes are killed.
+            try (JmsBacklog backlog = new JmsBacklog(nodes)) {
+                expected = populate(fixture, nodes, backlog);
+                nodes.cluster().killAll();
+            }
+            packAndVerify(fixture, nodes, expected);
             Files.write(fixture.shapes(), new OutputShapes(fixture, nodes).lines());
             if (nodes.isStandalone()) {
                 Files.write(
@@ -110,7 +123,34 @@ final class ReleaseRecorder {
         }
     }
 
-    private static Fixture.Expected populate(Fixture fixture, Deployment nodes) throws Exception {
+    private static void packAndVerify(Fixture fixture, Deployment nodes, Fixture.Expected expected)
+            throws Exception {
+        assertTrue(
+                System.currentTimeMillis() < expected.data().dueMs(),
+                "the timer has already fired");
+        fixture.pack(nodes, expected);
+        // The release that wrote the fixture must pass the same checks as its successors.
+        fixture.startAndVerify(nodes, expected);
+    }
+
+    private static Fixture.Expected populateGroups(Deployment nodes) throws Exception {
+        try (ConsoleApi api = nodes.api();
+                Waystation client = nodes.connect()) {
+            api.createUsers();
+            nodes.awaitWritable();
+            new ReaderData(nodes).write();
+            new BalancerData(nodes).write();
+            SampleData data = SampleData.write(client, "", SHORT_DELAY);
+            for (ClusterPlan.Group group : nodes.cluster().plan().placement()) {
+                nodes.cluster().awaitSameState(group.name(), Deployment.TIMEOUT);
+            }
+            String history = "/configuration/history";
+            return new Fixture.Expected(data, Map.of(history, api.get(history)));
+        }
+    }
+
+    private static Fixture.Expected populate(Fixture fixture, Deployment nodes, JmsBacklog backlog)
+            throws Exception {
         try (ConsoleApi api = nodes.api();
                 Waystation client = nodes.connect()) {
             api.createUsers();
@@ -146,7 +186,7 @@ final class ReleaseRecorder {
 
             new JmsData(nodes, nodes.release(), "").write(api);
             new LevelThreeData(nodes, nodes.release()).write(api);
-            if (fixture.hasPluginAndClusterBackup()) {
+            if (fixture.hasEchoPlugin()) {
                 EchoPlugin.install(nodes, api);
             }
             writeLevelFour(fixture, nodes, api);
@@ -155,8 +195,12 @@ final class ReleaseRecorder {
             if (fixture.hasOptionalPlugins()) {
                 paths.add("/bridge-brokers");
             }
+            new LevelFiveData(nodes).write(api);
+            paths.addAll(List.of(LevelFiveData.AUDIT, LevelFiveData.REMOVALS));
+            backlog.write(api);
             SampleData data = SampleData.write(client, "", DELAY);
-            if (fixture.hasPluginAndClusterBackup()) {
+            backlog.schedule(api, data.dueMs());
+            if (fixture.hasClusterBackup()) {
                 responses.put("/cluster-backups", backUpCluster(nodes, api));
             }
             if (List.of("single", "raft").contains(fixture.name())) {
@@ -178,6 +222,7 @@ final class ReleaseRecorder {
         new RotatedSecrets(nodes).write(api);
         if (fixture.hasOptionalPlugins()) {
             new BridgeData(nodes).write(api);
+            new BridgeData(nodes).deleteClient(api);
             new MigrationData(nodes).write(api);
         }
     }

@@ -12,10 +12,11 @@ enum Released {
     FIRST("fe3234f", 1),
     SECOND("fe6c2e70", 2),
     THIRD("88fe64c6", 3),
-    FOURTH("1755795e", 4);
+    FOURTH("1755795e", 4),
+    FIFTH("e2d22c647", 5);
 
     /** The release from which upgrades are tested by default. */
-    static final Released LATEST = FOURTH;
+    static final Released LATEST = FIFTH;
 
     /** The name of {@link #older} as a source of test arguments. */
     static final String OLDER = "io.waystation.system.release.Released#older";
@@ -58,6 +59,11 @@ enum Released {
     /** Returns whether the release supports feature level 4, and thus {@link LevelFourData}. */
     boolean hasLevelFour() {
         return level >= FeatureLevel.V4.number();
+    }
+
+    /** Returns whether the release supports feature level 5, and thus {@link LevelFiveData}. */
+    boolean hasLevelFive() {
+        return level >= FeatureLevel.V5.number();
     }
 
     /** Returns the directory of the fixtures and baselines that the release wrote. */

@@ -16,65 +16,189 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Tests that the current release opens the node home directories and backups of earlier releases
  * without data loss. Also tests that the command and API output on which scripts rely is unchanged.
+ *
+ * <p>The suite {@code upgrade} opens every form of the latest release, and one home and one backup
+ * of each older release. The other forms of those are in the suite {@code old-releases}.
  */
 @DisabledIfSystemProperty(named = "server", matches = "rocketmq")
 final class ReleasedDataTest {
+
+    @TempDir Path unpacked;
 
     @Test
     void standaloneHome() throws Exception {
         opensAndFinalizes(new Fixture(Released.LATEST, "single"));
     }
 
+    @Test
+    @Tag("full")
+    @Tag("upgrade")
+    void raftCluster() throws Exception {
+        opensAndFinalizes(new Fixture(Released.LATEST, "raft"));
+    }
+
+    @Test
+    @Tag("full")
+    @Tag("upgrade")
+    void syncClusterWithQuarantine() throws Exception {
+        opensAndFinalizes(new Fixture(Released.LATEST, "sync"));
+    }
+
+    @Test
+    @Tag("full")
+    @Tag("upgrade")
+    void linkedSites() throws Exception {
+        opensAndFinalizesSites(new Fixture(Released.LATEST, Fixture.SITES));
+    }
+
+    @Test
+    @Tag("full")
+    @Tag("upgrade")
+    void announcedReadersAndAPublishedAddress() throws Exception {
+        Fixture fixture = new Fixture(Released.LATEST, Fixture.GROUPS);
+        try (Deployment nodes = deploy(fixture)) {
+            fixture.openAndVerify(nodes);
+        }
+    }
+
+    /** A window ends after eight hours, so the node runs at the time of the recording. */
+    @Test
+    @Tag("full")
+    @Tag("upgrade")
+    void duplicateWindowsKeepTheirKeys() throws Exception {
+        Fixture fixture = new Fixture(Released.LATEST, "single");
+        try (Deployment nodes = deploy(fixture);
+                ConsoleApi api = nodes.api()) {
+            long recordedMs = fixture.unpack(nodes.directory()).data().dueMs();
+            nodes.shiftClocks(Duration.ofMillis(recordedMs - System.currentTimeMillis()));
+            nodes.reopen();
+            nodes.start();
+            nodes.awaitWritable();
+            api.signIn();
+            new DuplicateData(nodes, "").verifyStoredKeys(api);
+        }
+    }
+
+    @Test
+    @Tag("full")
+    @Tag("upgrade")
+    void migrationFromRocketMqFinishes() throws Exception {
+        finishesMigration(Released.LATEST);
+    }
+
+    @Test
+    @Tag("full")
+    @Tag("upgrade")
+    void backupRestoredToANewNode() throws Exception {
+        restoresBackup(new Fixture(Released.LATEST, "single"));
+    }
+
+    @Test
+    @Tag("full")
+    @Tag("upgrade")
+    void backupRestoredToANewCluster() throws Exception {
+        restoresBackup(new Fixture(Released.LATEST, "raft"));
+    }
+
+    @Test
+    @Tag("full")
+    @Tag("upgrade")
+    void encryptedClusterBackup() throws Exception {
+        restoresClusterBackup(Released.LATEST);
+    }
+
+    /** This home has the most formats, including those of the controller and the quarantine. */
     @ParameterizedTest
     @MethodSource(Released.OLDER)
     @Tag("full")
     @Tag("upgrade")
+    void syncClusterOfAnOlderRelease(Released release) throws Exception {
+        opensAndFinalizes(new Fixture(release, "sync"));
+    }
+
+    @ParameterizedTest
+    @MethodSource(Released.OLDER)
+    @Tag("full")
+    @Tag("upgrade")
+    void backupOfAnOlderRelease(Released release) throws Exception {
+        restoresBackup(new Fixture(release, "single"));
+    }
+
+    @ParameterizedTest
+    @MethodSource(Released.OLDER)
+    @Tag("full")
+    @Tag("old-releases")
     void standaloneHomeOfAnOlderRelease(Released release) throws Exception {
         opensAndFinalizes(new Fixture(release, "single"));
     }
 
     @ParameterizedTest
-    @EnumSource
+    @MethodSource(Released.OLDER)
     @Tag("full")
-    @Tag("upgrade")
-    void raftCluster(Released release) throws Exception {
+    @Tag("old-releases")
+    void raftClusterOfAnOlderRelease(Released release) throws Exception {
         opensAndFinalizes(new Fixture(release, "raft"));
     }
 
     @ParameterizedTest
-    @EnumSource
+    @MethodSource("olderFromLevelTwo")
     @Tag("full")
-    @Tag("upgrade")
-    void syncClusterWithQuarantine(Released release) throws Exception {
-        opensAndFinalizes(new Fixture(release, "sync"));
-    }
-
-    @ParameterizedTest
-    @EnumSource(from = "SECOND")
-    @Tag("full")
-    @Tag("upgrade")
-    void linkedSites(Released release) throws Exception {
+    @Tag("old-releases")
+    void linkedSitesOfAnOlderRelease(Released release) throws Exception {
         opensAndFinalizesSites(new Fixture(release, Fixture.SITES));
     }
 
     @ParameterizedTest
-    @EnumSource(from = "FOURTH")
+    @MethodSource("olderFromLevelTwo")
     @Tag("full")
-    @Tag("upgrade")
-    void migrationFromRocketMqFinishes(Released release) throws Exception {
+    @Tag("old-releases")
+    void backupOfAnOlderCluster(Released release) throws Exception {
+        restoresBackup(new Fixture(release, "raft"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("olderFromLevelThree")
+    @Tag("full")
+    @Tag("old-releases")
+    void encryptedClusterBackupOfAnOlderRelease(Released release) throws Exception {
+        restoresClusterBackup(release);
+    }
+
+    @ParameterizedTest
+    @MethodSource("olderFromLevelFour")
+    @Tag("full")
+    @Tag("old-releases")
+    void migrationOfAnOlderReleaseFinishes(Released release) throws Exception {
+        finishesMigration(release);
+    }
+
+    static Stream<Released> olderFromLevelTwo() {
+        return Released.older().filter(Released::hasLevelTwo);
+    }
+
+    static Stream<Released> olderFromLevelThree() {
+        return Released.older().filter(Released::hasLevelThree);
+    }
+
+    static Stream<Released> olderFromLevelFour() {
+        return Released.older().filter(Released::hasLevelFour);
+    }
+
+    private static void finishesMigration(Released release) throws Exception {
         Fixture fixture = new Fixture(release, "single");
         try (Deployment nodes = deploy(fixture);
                 ConsoleApi api = nodes.api()) {
@@ -86,29 +210,9 @@ final class ReleasedDataTest {
         }
     }
 
-    @ParameterizedTest
-    @EnumSource
-    @Tag("full")
-    @Tag("upgrade")
-    void backupRestoredToANewNode(Released release, @TempDir Path unpacked) throws Exception {
-        restoresBackup(new Fixture(release, "single"), unpacked);
-    }
-
-    @ParameterizedTest
-    @EnumSource(from = "SECOND")
-    @Tag("full")
-    @Tag("upgrade")
-    void backupRestoredToANewCluster(Released release, @TempDir Path unpacked) throws Exception {
-        restoresBackup(new Fixture(release, "raft"), unpacked);
-    }
-
-    @ParameterizedTest
-    @EnumSource(from = "THIRD")
-    @Tag("full")
-    @Tag("upgrade")
-    void encryptedClusterBackup(Released release, @TempDir Path unpacked) throws Exception {
+    private void restoresClusterBackup(Released release) throws Exception {
         Fixture fixture = new Fixture(release, "sync");
-        SampleData data = fixture.unpack(unpacked).data();
+        Fixture.Expected expected = fixture.unpack(unpacked);
         Path passphrase =
                 Files.writeString(unpacked.resolve("passphrase"), LevelThreeData.PASSPHRASE);
         try (Deployment nodes = deploy(fixture);
@@ -135,8 +239,8 @@ final class ReleasedDataTest {
                                     nodes.run("cluster", "restore", "--status", "--json")
                                             .contains("DONE"));
 
-            data.verify(client);
-            fixture.verifyRestored(nodes, api);
+            expected.data().verify(client);
+            fixture.verifyRestored(nodes, api, expected);
         }
     }
 
@@ -152,8 +256,8 @@ final class ReleasedDataTest {
         }
     }
 
-    private static void restoresBackup(Fixture fixture, Path unpacked) throws Exception {
-        SampleData data = fixture.unpack(unpacked).data();
+    private void restoresBackup(Fixture fixture) throws Exception {
+        Fixture.Expected expected = fixture.unpack(unpacked);
         try (Deployment nodes = deploy(fixture);
                 ConsoleApi api = nodes.api();
                 Waystation client = nodes.connect()) {
@@ -162,9 +266,9 @@ final class ReleasedDataTest {
             }
             nodes.reopen();
             nodes.start();
-            data.verify(client);
+            expected.data().verify(client);
             assertEquals(FeatureLevel.LATEST.number(), nodes.featureLevel(Deployment.FIRST));
-            fixture.verifyRestored(nodes, api);
+            fixture.verifyRestored(nodes, api, expected);
             if (nodes.isStandalone()) {
                 assertEquals(
                         Files.readAllLines(ExitCodes.golden(fixture.release())),

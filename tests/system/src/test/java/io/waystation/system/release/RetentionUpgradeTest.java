@@ -22,7 +22,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -105,13 +104,7 @@ final class RetentionUpgradeTest {
     }
 
     private static void startWithClockOffset(Deployment nodes, Duration offset) throws IOException {
-        String file = "etc/jvm.options";
-        List<String> flags =
-                new ArrayList<>(Files.readAllLines(nodes.release().tree().resolve(file)));
-        flags.add("-Dwaystation.clock.offsetMs=" + offset.toMillis());
-        for (String node : nodes.nodes()) {
-            Files.write(nodes.cluster().home(node).resolve(file), flags);
-        }
+        nodes.shiftClocks(offset);
         nodes.start();
         nodes.awaitWritable();
     }

@@ -120,6 +120,9 @@ final class RollingUpgradeTest {
         JmsData jms = new JmsData(nodes, previous, "New");
         try (Waystation client = nodes.connect()) {
             SampleData fromOld = SampleData.write(client, "Old", DELAY);
+            if (from.hasLevelFive()) {
+                new DuplicateData(nodes, "Old").write(api);
+            }
             installEverywhere(from, nodes, Release.CURRENT, load);
             fromOld.verify(client);
             if (from.hasLevelTwo()) {
@@ -134,6 +137,10 @@ final class RollingUpgradeTest {
             if (from.hasLevelFour()) {
                 new LevelFourData(nodes).write(api);
             }
+            if (from.hasLevelFive()) {
+                new DuplicateData(nodes, "Old").verifyStoredKeys(api);
+                new DuplicateData(nodes, "New").write(api);
+            }
             SampleData fromNew = SampleData.write(client, "New", DELAY);
 
             installEverywhere(from, nodes, previous, load);
@@ -146,6 +153,9 @@ final class RollingUpgradeTest {
             verifyLevelThree(from, nodes, api);
             if (from.hasLevelFour()) {
                 new LevelFourData(nodes).verify(api);
+            }
+            if (from.hasLevelFive()) {
+                new DuplicateData(nodes, "New").verifyStoredKeys(api);
             }
 
             installEverywhere(from, nodes, Release.CURRENT, load);

@@ -115,16 +115,20 @@ record SampleData(String name, List<String> messages, long dueMs, String recallH
                                                             .queue()));
                             assertEquals(Set.of(), bodies(client, name + "Payments"));
                         });
-        // Skip the delivery checks if this machine's clock is so far behind the recorded due time
-        // that the messages would not become due within the timeout.
-        Assumptions.assumingThat(
-                dueMs - System.currentTimeMillis() < Deployment.TIMEOUT.toMillis() / 2,
-                () -> verifyDeliveries(client));
+        Assumptions.assumingThat(becomesDue(), () -> verifyDeliveries(client));
         try (Producer producer = client.producer(options("Writer"))) {
             producer.recall(recallHandle);
             producer.send(Message.of(name + "Orders", "appended"));
         }
         Deployment.eventually().until(() -> bodies(client, name + "Orders").contains("appended"));
+    }
+
+    /**
+     * Returns false if this machine's clock is so far behind the recorded due time that the
+     * messages would not become due within the timeout.
+     */
+    boolean becomesDue() {
+        return dueMs - System.currentTimeMillis() < Deployment.TIMEOUT.toMillis() / 2;
     }
 
     private void verifyDeliveries(Waystation client) {

@@ -31,6 +31,7 @@ record SparseData(Deployment nodes) {
     private static final String PURGED = "Purged";
     private static final int ROUNDS = 40;
     private static final int PURGED_PER_ROUND = 20;
+    static final int PURGED_MESSAGES = ROUNDS * PURGED_PER_ROUND;
 
     /** It is too short for the client to compress. */
     private static final String FILLER = "x".repeat(3_000);
@@ -54,7 +55,7 @@ record SparseData(Deployment nodes) {
     }
 
     void verify() throws IOException {
-        assertEquals(ROUNDS * PURGED_PER_ROUND, verifyMessages());
+        assertEquals(PURGED_MESSAGES, verifyMessages());
     }
 
     /** A restore skips offsets, so that the purged topic starts later. */
