@@ -227,6 +227,7 @@ final class AdminRequests {
         attributes.put("deadLetterQueue", settings.deadLetterQueue());
         attributes.put("expiryQueue", settings.expiryQueue());
         attributes.put("rocketmqTopic", bridges.topicOf(destination));
+        attributes.put("declared", destination.isDeclared());
         return new JmsFields()
                 .with(JmsField.DESTINATION, destination.address())
                 .with(JmsField.PROPERTIES, attributes);

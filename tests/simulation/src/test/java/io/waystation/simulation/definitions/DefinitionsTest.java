@@ -166,6 +166,24 @@ permissions:
     }
 
     @Test
+    void aQueueThatItsFirstUseCreatedStaysOnceTheFileDeclaresIt() throws Exception {
+        apply("jmsPolicies: [{pattern: IDLE.>, autoDeleteMs: 1}]");
+        List<String> queues = List.of("IDLE.DECLARED", "IDLE.OTHER");
+        queues.forEach(
+                name -> admin.post("/jms/queues/" + name + "/messages", Map.of("body", "m")));
+        String file = "jmsQueues: [{name: IDLE.DECLARED}]";
+
+        JsonNode changes = apply(file);
+        queues.forEach(name -> admin.post("/jms/queues/" + name + "/purge", Map.of()));
+
+        cluster.await(
+                "the deletion", () -> !admin.get("/jms/queues").toString().contains("IDLE.OTHER"));
+        assertEquals(0, admin.get("/jms/queues/IDLE.DECLARED").path("depth").asInt(-1));
+        assertEquals("declared=true", changes.path(0).path("after").asText());
+        assertEquals("[]", apply(file).toString());
+    }
+
+    @Test
     void whatTheFileOmitsStays() {
         apply(
 """

@@ -175,4 +175,9 @@ public final class Destination {
     public RecentProducers producers() {
         return producers;
     }
+
+    /** Returns whether the destination is never deleted for being idle. */
+    public boolean isDeclared() {
+        return origin == Origin.DECLARED || !ownSettings().values().isEmpty();
+    }
 }

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 /** The permanent JMS queues or topics, with the settings that they do not take from a policy. */
 final class DestinationSection implements Section {
     private static final String LINK = JmsDestination.ROCKETMQ_TOPIC;
+    private static final String DECLARED = "declared";
     private static final List<String> KEYS =
             Stream.concat(Stream.of(NAME, LINK), JmsDestination.NUMERIC_SETTINGS.stream()).toList();
 
@@ -83,6 +84,12 @@ final class DestinationSection implements Section {
                             "The link gives the client users of each side access to the other");
             after.put(LINK, topic);
         }
-        return new Step(name, before, after, note, () -> jms.put(kind, name, after));
+        Map<String, Object> settings = Map.copyOf(after);
+        // The broker deletes what a first use has created once it is idle, unless it is saved.
+        if (before != null && seen != null && Boolean.FALSE.equals(seen.declared())) {
+            before.put(DECLARED, false);
+            after.put(DECLARED, true);
+        }
+        return new Step(name, before, after, note, () -> jms.put(kind, name, settings));
     }
 }

@@ -28,6 +28,7 @@ import java.util.Locale;
  * @param holdsDeadLetters whether this is a dead-letter queue or an expiry queue
  * @param dropped the messages that slow or offline subscribers have lost to a policy; -1 if unknown
  * @param evicted the subscriptions that a policy has disconnected or expired; -1 if unknown
+ * @param declared whether it is never deleted for being idle; null if its master does not tell
  */
 public record JmsDestination(
         DestinationKind kind,
@@ -52,7 +53,8 @@ public record JmsDestination(
         double dequeuedPerSecond,
         boolean holdsDeadLetters,
         long dropped,
-        long evicted) {
+        long evicted,
+        @Nullable Boolean declared) {
     /** The names of the numeric settings. */
     public static final List<String> NUMERIC_SETTINGS =
             List.of("messagesMax", "bytesMax", "deliveriesMax", "redeliveryDelayMs");
@@ -105,6 +107,7 @@ public record JmsDestination(
                 load == null ? -1 : load.outPerSecond(),
                 figures != null && figures.isDeadLetterQueue(),
                 figures == null ? -1 : figures.dropped(),
-                figures == null ? -1 : figures.evicted());
+                figures == null ? -1 : figures.evicted(),
+                (Boolean) item.get(JmsField.PROPERTIES).get("declared"));
     }
 }
