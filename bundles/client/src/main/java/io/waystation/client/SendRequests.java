@@ -8,12 +8,15 @@ import io.waystation.wire.Serialization;
 import io.waystation.wire.body.MessageQueue;
 import io.waystation.wire.header.SendRequestHeader;
 import io.waystation.wire.message.BatchBody;
+import io.waystation.wire.message.MessageProperties;
 import io.waystation.wire.message.Names;
+import io.waystation.wire.message.PropertiesWriter;
 import io.waystation.wire.message.StoredMessage;
 import io.waystation.wire.message.SysFlag;
 
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Builds send requests. Each request is marked as master-only, so that a slave does not forward it
@@ -56,17 +59,41 @@ final class SendRequests {
      * compressed.
      */
     static RemotingCommand republish(
-            String group, MessageQueue queue, StoredMessage message, ByteBuffer properties) {
+            String group,
+            MessageQueue queue,
+            StoredMessage message,
+            Map<String, String> properties) {
         int retries = queue.topic().equals(message.topic()) ? message.reconsumeTimes() : 0;
         return header(RequestCode.SEND_MESSAGE_V2, group, queue, message.bornTimestamp())
                 .add("f", message.sysFlag() & PRODUCER_FLAGS)
                 .add("h", message.flag())
-                .add("i", properties)
+                .add("i", changed(message.propertiesBytes(), properties))
                 .add("j", retries)
                 // Set the retry limit (field "l") to the retry count, so that the broker does not
                 // dead-letter a message that is republished to a retry topic.
                 .add("l", retries)
                 .withBody(copy(message.body()));
+    }
+
+    /**
+     * Keeps the bytes of unchanged properties, because a broker accepts some that cannot be encoded
+     * again, such as invalid UTF-8.
+     */
+    private static ByteBuffer changed(ByteBuffer block, Map<String, String> wanted) {
+        Map<String, String> stored = MessageProperties.toMap(block);
+        PropertiesWriter writer = new PropertiesWriter().load(block);
+        for (String name : stored.keySet()) {
+            if (!wanted.containsKey(name)) {
+                writer.remove(name);
+            }
+        }
+        wanted.forEach(
+                (name, value) -> {
+                    if (!value.equals(stored.get(name))) {
+                        writer.put(name, value);
+                    }
+                });
+        return writer.view();
     }
 
     private static RemotingCommand header(

@@ -6,7 +6,6 @@ import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
 import io.waystation.wire.WaystationRequestCode;
 import io.waystation.wire.body.MessageQueue;
-import io.waystation.wire.message.MessageProperties;
 import io.waystation.wire.message.Names;
 import io.waystation.wire.message.OffsetMessageId;
 import io.waystation.wire.message.StoredMessage;
@@ -103,10 +102,7 @@ final class StoredMessages {
         admin.update(
                 master,
                 SendRequests.republish(
-                        ProducerOptions.checkedGroup(group),
-                        queue,
-                        message,
-                        MessageProperties.ofMap(properties)));
+                        ProducerOptions.checkedGroup(group), queue, message, properties));
     }
 
     private List<ReceivedMessage> query(

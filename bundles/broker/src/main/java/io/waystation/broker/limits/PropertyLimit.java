@@ -23,7 +23,9 @@ public final class PropertyLimit {
 
     /**
      * The properties added by the broker that may be dropped to meet the size limit, least
-     * important first. The last one is dropped only from messages that earlier releases wrote.
+     * important first. Those after {@code ORIGIN_MESSAGE_ID} are dropped only from a copy, or from
+     * a message that an earlier release wrote. RocketMQ's consumers add the offsets, times and
+     * counts.
      */
     private static final List<String> OPTIONAL =
             List.of(
@@ -32,6 +34,15 @@ public final class PropertyLimit {
                     PropertyName.DLQ_ORIGIN_TOPIC,
                     PropertyName.FIRST_POP_TIME,
                     PropertyName.ORIGIN_MESSAGE_ID,
+                    "MIN_OFFSET",
+                    "MAX_OFFSET",
+                    "CONSUME_START_TIME",
+                    PropertyName.RECONSUME_TIME,
+                    PropertyName.MAX_RECONSUME_TIMES,
+                    PropertyName.DELAY,
+                    PropertyName.MSG_REGION,
+                    PropertyName.TRACE_ON,
+                    PropertyName.WAIT,
                     PropertyName.RETRY_TOPIC);
 
     /** An upper bound for the size of any single property in {@link #OPTIONAL}. */
@@ -95,6 +106,10 @@ public final class PropertyLimit {
             if (writer.remove(name).length() <= BYTES_MAX) {
                 return writer.view();
             }
+        }
+        if (writer.length() == BYTES_MAX + 1) {
+            // The separator after the last property is optional.
+            return writer.view().limit(BYTES_MAX);
         }
         throw new MessageFormatException("the properties have more than " + BYTES_MAX + " bytes");
     }

@@ -81,13 +81,14 @@ public final class PropertiesWriter {
 
     /** Removes all properties with the given name. */
     public PropertiesWriter remove(String name) {
+        byte[] nameBytes = name.getBytes(StandardCharsets.UTF_8);
         int entry = 0;
         while (entry < length) {
             int end = entry;
             while (bytes[end] != MessageProperties.VALUE_END) {
                 end++;
             }
-            if (startsWith(entry, end, name)) {
+            if (startsWith(entry, end, nameBytes)) {
                 System.arraycopy(bytes, end + 1, bytes, entry, length - end - 1);
                 length -= end + 1 - entry;
             } else {
@@ -97,13 +98,13 @@ public final class PropertiesWriter {
         return this;
     }
 
-    private boolean startsWith(int entry, int end, String name) {
-        int nameEnd = entry + name.length();
+    private boolean startsWith(int entry, int end, byte[] name) {
+        int nameEnd = entry + name.length;
         if (nameEnd >= end || bytes[nameEnd] != MessageProperties.NAME_END) {
             return false;
         }
-        for (int i = 0; i < name.length(); i++) {
-            if (bytes[entry + i] != name.charAt(i)) {
+        for (int i = 0; i < name.length; i++) {
+            if (bytes[entry + i] != name[i]) {
                 return false;
             }
         }

@@ -199,6 +199,30 @@ final class FailoverTailTest {
     }
 
     @Test
+    void republishesAMessageWithTheLargestProperties() throws Exception {
+        try (Deployment cluster = deploy("sync")) {
+            String master = start(cluster);
+            try (RawClient client = new RawClient(cluster.brokerAddress(master), TIMEOUT_MS)) {
+                cluster.node(master).isolate();
+                client.send(TOPIC, "large", "p\1" + "x".repeat(32_735));
+            }
+            cluster.kill(List.of(master));
+            String other = master.equals("n1") ? "n2" : "n1";
+            await(() -> isAcknowledged(cluster, other));
+            assertEquals(Optional.empty(), cluster.start(master, Duration.ZERO));
+            awaitInSync(cluster);
+            NodeApi api = cluster.node(master).api();
+
+            String tail = api.get("/quarantine").path(0).path("id").asText();
+            api.post("/quarantine/" + tail + "/republish", Map.of("from", 0, "preview", false));
+
+            try (RawClient client = new RawClient(cluster.brokerAddress(other), TIMEOUT_MS)) {
+                await(() -> client.read(TOPIC, 0).containsValue("large"));
+            }
+        }
+    }
+
+    @Test
     void recoveryWithTwoSurvivorsKeepsTheLastAcknowledgedMessages() throws Exception {
         try (Deployment cluster = deploy("sync")) {
             String lost = start(cluster);

@@ -103,7 +103,8 @@ public final class RawClient implements AutoCloseable {
         return send(topic, body, "UNIQ_KEY" + (char) 1 + id + (char) 2);
     }
 
-    RemotingCommand send(String topic, String body, String properties) throws Exception {
+    /** Sends a message with an encoded block of properties. */
+    public RemotingCommand send(String topic, String body, String properties) throws Exception {
         return send(topic, body.getBytes(StandardCharsets.UTF_8), properties, false);
     }
 

@@ -14,8 +14,11 @@ import io.waystation.client.ClientOptions;
 import io.waystation.client.PopConsumer;
 import io.waystation.client.PopOptions;
 import io.waystation.client.Waystation;
+import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
 import io.waystation.wire.ResponseCode;
+import io.waystation.wire.WaystationRequestCode;
+import io.waystation.wire.message.Deduplication;
 import io.waystation.wire.message.StoredMessage;
 
 import org.junit.jupiter.api.AfterEach;
@@ -81,6 +84,49 @@ final class PoisonInputTest {
     void refusesPropertiesThatLeaveNoRoomForTheOriginalTopic() {
         broker.expect(
                 ResponseCode.MESSAGE_ILLEGAL, send("T".repeat(127), "large", LARGE_PROPERTIES));
+    }
+
+    @Test
+    void deadLettersALargeMessageThatAnOrderlyConsumerSendsBackItself() {
+        String added =
+                property("RETRY_TOPIC", "Orders")
+                        + property("ORIGIN_MESSAGE_ID", "B".repeat(32))
+                        + property("CLUSTER", "DefaultCluster")
+                        + property("MIN_OFFSET", 0)
+                        + property("MAX_OFFSET", 1)
+                        + property("CONSUME_START_TIME", 1_700_000_000_000L)
+                        + property("RECONSUME_TIME", 17)
+                        + property("MAX_RECONSUME_TIMES", 16)
+                        + property("DELAY", 19);
+        broker.ok(
+                send("%RETRY%g", "large", LARGE_PROPERTIES + added)
+                        .add("reconsumeTimes", 17)
+                        .add("maxReconsumeTimes", 16));
+        assertIntact(broker.message("%DLQ%g", 0));
+    }
+
+    @Test
+    void retriesAndRedeliversACopyWhosePropertiesLeaveNoRoom() {
+        String value = "x".repeat(Short.MAX_VALUE - 2);
+        broker.ok(
+                Requests.with(
+                        send("Orders", "full", "p\1" + value),
+                        "producerGroup",
+                        Deduplication.EXEMPT_GROUP));
+        broker.ok(sendBack("g", broker.message("Orders", 0), 0));
+        broker.ok(sendBack("g", broker.message("%RETRY%g", 0), -1));
+        assertEquals(value, broker.message("%DLQ%g", 0).property("p"));
+
+        broker.ok(
+                onQueue(RequestCode.UPDATE_CONSUMER_OFFSET, "g", "%RETRY%g", 0)
+                        .add("commitOffset", 1));
+        broker.ok(
+                RemotingCommand.request(WaystationRequestCode.REDELIVER_DEAD_LETTERS)
+                        .add("consumerGroup", "g")
+                        .add("queueId", 0)
+                        .add("offset", 0)
+                        .add("endOffset", 1));
+        assertEquals(value, broker.message("%RETRY%g", 1).property("p"));
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.waystation.broker.remoting.admin;
 import io.waystation.broker.group.format.Names;
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.state.GroupView;
+import io.waystation.broker.limits.PropertyLimit;
 import io.waystation.wire.body.ConsumerData;
 import io.waystation.wire.message.PropertyName;
 import io.waystation.wire.message.StoredMessage;
@@ -46,13 +47,17 @@ enum RedeliveryRoute {
     static RedeliveryRoute of(
             GroupView view, String group, @Nullable ConsumerData heartbeat, StoredMessage letter) {
         String origin = origin(letter);
-        if (origin.isEmpty()) {
+        if (origin.isEmpty() && !PropertyLimit.mayLackOptional(letter.propertiesBytes())) {
             return NO_ORIGIN;
         }
         TopicSettings topic = view.topic(origin);
         RedeliveryRoute route =
                 heartbeat == null ? byProgress(view, group, topic, letter) : byHeartbeat(heartbeat);
-        return route == POP && topic == null ? TOPIC_DELETED : route;
+        if (route != POP || topic != null) {
+            return route;
+        }
+        // Only POP needs the origin, for which the letter may have had no room.
+        return origin.isEmpty() ? NO_ORIGIN : TOPIC_DELETED;
     }
 
     private static RedeliveryRoute byHeartbeat(ConsumerData heartbeat) {

@@ -241,7 +241,7 @@ public final class SendProcessor {
             properties = DeliveryTime.markApplied(properties, deliverAtMs);
         }
         MessageDraft draft =
-                draft(request.body().nioBuffer(), properties, topic, scan)
+                draft(request.body().nioBuffer(), properties, topic, scan, header)
                         .flagged(header.flag(), header.sysFlag())
                         .born(header.bornTimestamp(), session.bornHost())
                         .reconsumed(header.reconsumeTimes())
@@ -318,7 +318,7 @@ public final class SendProcessor {
                 refuseInBatch(header, scan);
                 advise(channel, header, scan);
                 drafts.add(
-                        draft(batch.body(), properties, header.topic(), scan)
+                        draft(batch.body(), properties, header.topic(), scan, header)
                                 .flagged(batch.flag(), header.sysFlag())
                                 .born(header.bornTimestamp(), session.bornHost()));
             }
@@ -331,14 +331,25 @@ public final class SendProcessor {
         return drafts;
     }
 
-    private MessageDraft draft(ByteBuffer body, ByteBuffer sent, String topic, PropertyScan scan) {
+    private MessageDraft draft(
+            ByteBuffer body,
+            ByteBuffer sent,
+            String topic,
+            PropertyScan scan,
+            SendRequestHeader header) {
         // An application may resend a message that it received by POP. Remove the old receipt,
         // because the next POP consumer would otherwise acknowledge the message with it.
         ByteBuffer properties =
                 scan.hasReceipt()
                         ? new PropertiesWriter().load(sent).remove(PropertyName.POP_CK).view()
                         : sent;
-        PropertyLimit.check(properties, topic, context.setup().cluster());
+        if (Names.isRetry(header.topic())
+                || header.producerGroup().equals(Deduplication.EXEMPT_GROUP)) {
+            // These repeat a message that was accepted, and may have used up its room since.
+            properties = PropertyLimit.fit(properties);
+        } else {
+            PropertyLimit.check(properties, topic, context.setup().cluster());
+        }
         long[] keys = scan.keyHashes(KeyHash.ofTopic(topic));
         return new MessageDraft(body, properties)
                 .checked(crc(body))

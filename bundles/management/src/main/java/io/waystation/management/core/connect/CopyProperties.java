@@ -18,7 +18,15 @@ public final class CopyProperties {
                     PropertyName.TIMER_OUT_MS,
                     PropertyName.TRANSACTION_PREPARED);
 
+    /** The room that a note of a copy's origin needs, with the properties of a later retry. */
+    public static final int ORIGIN_ROOM_BYTES = 1_024;
+
     private CopyProperties() {}
+
+    /** Returns how many more bytes of properties a message could have. */
+    public static int room(StoredMessage message) {
+        return Short.MAX_VALUE - message.propertiesBytes().remaining();
+    }
 
     /** Returns a new map of a message's properties, without those that would defer the copy. */
     public static Map<String, String> of(StoredMessage message) {

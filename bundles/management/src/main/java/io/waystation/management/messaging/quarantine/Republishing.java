@@ -188,10 +188,16 @@ final class Republishing extends QuarantineScan {
             // properties.
             properties.put(PropertyName.TRANSACTION_PREPARED, "true");
         }
-        properties.put(PropertyName.UNIQ_KEY, id);
-        properties.put(TAIL, from.tail);
-        properties.put(OFFSET, Long.toString(stored.queueOffset()));
-        properties.put(STORED, Long.toString(stored.storeTimestamp()));
+        int room = CopyProperties.room(stored);
+        // The id takes two separators, and the last property may lack its own.
+        if (room >= PropertyName.UNIQ_KEY.length() + id.length() + 3) {
+            properties.put(PropertyName.UNIQ_KEY, id);
+        }
+        if (room >= CopyProperties.ORIGIN_ROOM_BYTES) {
+            properties.put(TAIL, from.tail);
+            properties.put(OFFSET, Long.toString(stored.queueOffset()));
+            properties.put(STORED, Long.toString(stored.storeTimestamp()));
+        }
         TopicConfig topic = topics.get(stored.topic());
         // A drained topic has no write queues, but the message must keep its place in the order.
         boolean hasQueue =

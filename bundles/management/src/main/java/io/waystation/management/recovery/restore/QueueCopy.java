@@ -1,7 +1,9 @@
 package io.waystation.management.recovery.restore;
 
 import io.waystation.client.Puller;
+import io.waystation.client.ReceivedMessage;
 import io.waystation.client.WaystationException;
+import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.core.connect.Cluster;
 import io.waystation.management.core.connect.CopyProperties;
@@ -9,13 +11,17 @@ import io.waystation.wire.body.MessageQueue;
 import io.waystation.wire.message.StoredMessage;
 
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Sends one queue of a backup to a queue of the cluster, in order. Each copy names its origin, so
- * the last one shows where to resume after any failure. One thread uses it at a time.
+ * Sends the queues of a backup that share a queue of the cluster to it, in order. A copy names its
+ * origin if it has room, so the last ones show where to resume after any failure. One thread uses
+ * it at a time.
  */
 final class QueueCopy {
     /**
@@ -25,27 +31,56 @@ final class QueueCopy {
 
     private static final int MESSAGES_PER_STEP_MAX = 64;
 
+    /**
+     * A message's place in the copy: the latest origin that is named, and the number of messages
+     * after it that have no room for theirs.
+     */
+    private record Place(String group, long offset, long unnamed) implements Comparable<Place> {
+        static final Place START = new Place("", 0, 0);
+
+        private static final Comparator<Place> ORDER =
+                Comparator.comparing(Place::group)
+                        .thenComparingLong(Place::offset)
+                        .thenComparingLong(Place::unnamed);
+
+        Place plus(long messages) {
+            return new Place(group, offset, unnamed + messages);
+        }
+
+        @Override
+        public int compareTo(Place other) {
+            return ORDER.compare(this, other);
+        }
+    }
+
     private final Cluster cluster;
-    private final String group;
     private final MessageQueue target;
-    private final NavigableMap<Long, ByteBuffer> waiting = new TreeMap<>();
+    private final NavigableMap<Place, ByteBuffer> waiting = new TreeMap<>();
+    private Place lastAdded = Place.START;
 
-    /** The original offset before which everything is copied. */
-    private long offset;
+    /** The last copy that was read from the target, and the offset after it. */
+    private Place lastRead = Place.START;
 
-    private boolean isOffsetKnown;
+    private long readEnd;
+    private boolean isProgressKnown;
 
-    /** Creates a copy. Groups that share a target must be copied in the order of their names. */
-    QueueCopy(Cluster cluster, String group, MessageQueue target) {
+    QueueCopy(Cluster cluster, MessageQueue target) {
         this.cluster = cluster;
-        this.group = group;
         this.target = target;
     }
 
-    /** Keeps the backup's next message until {@link #advance} has sent it. */
-    void add(long at, ByteBuffer stored) {
-        if (at >= offset) {
-            waiting.put(at, ByteBuffer.allocate(stored.remaining()).put(stored.duplicate()).flip());
+    /**
+     * Keeps the backup's next message until {@link #advance} has sent it. Add the groups in the
+     * order of their names.
+     */
+    void add(String group, long offset, ByteBuffer stored) {
+        ByteBuffer bytes = ByteBuffer.allocate(stored.remaining()).put(stored.duplicate()).flip();
+        boolean hasRoom =
+                CopyProperties.room(new StoredMessage().wrap(bytes, 0))
+                        >= CopyProperties.ORIGIN_ROOM_BYTES;
+        lastAdded = hasRoom ? new Place(group, offset, 0) : lastAdded.plus(1);
+        if (lastAdded.compareTo(lastRead) > 0) {
+            waiting.put(lastAdded, bytes);
         }
     }
 
@@ -56,50 +91,75 @@ final class QueueCopy {
 
     /** Copies the next few messages. It can be called again after a {@link WaystationException}. */
     void advance() {
-        if (!isOffsetKnown) {
-            offset = resumeOffset();
-            waiting.headMap(offset).clear();
+        if (!isProgressKnown) {
+            readProgress();
+            waiting.headMap(lastRead, true).clear();
         }
-        isOffsetKnown = false;
+        isProgressKnown = false;
         for (int i = 0; i < MESSAGES_PER_STEP_MAX && !waiting.isEmpty(); i++) {
-            Map.Entry<Long, ByteBuffer> next = waiting.firstEntry();
+            Map.Entry<Place, ByteBuffer> next = waiting.firstEntry();
             send(next.getKey(), next.getValue());
             waiting.remove(next.getKey());
         }
-        isOffsetKnown = true;
+        isProgressKnown = true;
     }
 
-    private void send(long at, ByteBuffer bytes) {
+    private void send(Place place, ByteBuffer bytes) {
         StoredMessage message = new StoredMessage().wrap(bytes, 0);
         Map<String, String> properties = CopyProperties.of(message);
-        properties.put(ORIGIN, group + " " + at + " " + message.storeTimestamp());
+        properties.remove(ORIGIN);
+        if (place.unnamed == 0) {
+            properties.put(
+                    ORIGIN, place.group + " " + place.offset + " " + message.storeTimestamp());
+        }
         cluster.admin().sendAgain(Cluster.CONSOLE_GROUP, target, message, properties);
-        offset = at + 1;
     }
 
-    private long resumeOffset() {
+    /** Reads the target backwards, up to a copy that names its origin or was read before. */
+    private void readProgress() {
         Puller puller = cluster.client().puller(Cluster.CONSOLE_GROUP);
         long end = puller.maxOffset(target);
-        if (end == puller.minOffset(target)) {
-            return 0;
+        long start = Math.max(readEnd, puller.minOffset(target));
+        Optional<Place> named = Optional.empty();
+        long unnamed = 0;
+        for (long offset = end - 1; offset >= start && named.isEmpty(); offset--) {
+            named = origin(puller, offset);
+            unnamed += named.isEmpty() ? 1 : 0;
         }
-        String origin =
-                puller.pull(target, end - 1, "*", 1, 0).messages().stream()
+        lastRead = named.orElse(lastRead).plus(unnamed);
+        readEnd = end;
+    }
+
+    /** Returns the place that a copy names, or empty if it had no room for it. */
+    private Optional<Place> origin(Puller puller, long offset) {
+        ReceivedMessage copy =
+                puller.pull(target, offset, "*", 1, 0).messages().stream()
                         .findFirst()
-                        .map(last -> last.property(ORIGIN))
-                        .filter(text -> text.matches("\\S+ \\d{1,18} \\d+"))
-                        .orElseThrow(
-                                () ->
-                                        Reason.CONFLICT.because(
-                                                "TOPIC_RESTORE_DISTURBED",
-                                                "Topic {0} was changed during its restore. Restore"
-                                                        + " it under another name",
-                                                target.topic()));
-        String[] parts = origin.split(" ", -1);
-        int order = parts[0].compareTo(group);
-        if (order == 0) {
-            return Long.parseLong(parts[1]) + 1;
+                        .orElseThrow(this::disturbed);
+        String origin = copy.property(ORIGIN);
+        if (origin == null && isLarge(copy)) {
+            return Optional.empty();
         }
-        return order < 0 ? 0 : Long.MAX_VALUE;
+        if (origin == null || !origin.matches("\\S+ \\d{1,18} \\d+")) {
+            throw disturbed();
+        }
+        String[] parts = origin.split(" ", -1);
+        return Optional.of(new Place(parts[0], Long.parseLong(parts[1]), 0));
+    }
+
+    /** The margin is wide, because a copy lacks some properties of its original. */
+    private static boolean isLarge(ReceivedMessage copy) {
+        int[] bytes = {0};
+        copy.forEachProperty(
+                (name, value) ->
+                        bytes[0] += (name + value).getBytes(StandardCharsets.UTF_8).length + 2);
+        return bytes[0] > Short.MAX_VALUE / 2;
+    }
+
+    private ManagementException disturbed() {
+        return Reason.CONFLICT.because(
+                "TOPIC_RESTORE_DISTURBED",
+                "Topic {0} was changed during its restore. Restore it under another name",
+                target.topic());
     }
 }

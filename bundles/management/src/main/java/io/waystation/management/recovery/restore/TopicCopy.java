@@ -17,7 +17,9 @@ import io.waystation.wire.body.TopicConfig;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -38,6 +40,7 @@ final class TopicCopy {
     private final Execution execution;
     private final String name;
     private final List<String> groups;
+    private final Map<MessageQueue, QueueCopy> targets = new HashMap<>();
     private boolean hasParts;
     private boolean mayHaveSendsInFlight;
     private long messages;
@@ -105,7 +108,7 @@ final class TopicCopy {
             if (queueId >= queues.size()) {
                 widen(queueId + 1);
             }
-            queues.get(queueId).add(offset, stored);
+            queues.get(queueId).add(group, offset, stored);
             received++;
             messages++;
             bufferedBytes += stored.remaining();
@@ -116,7 +119,10 @@ final class TopicCopy {
 
         private void widen(int queueCount) {
             for (int id = queues.size(); id < queueCount; id++) {
-                queues.add(new QueueCopy(cluster, group, new MessageQueue(name, host, id)));
+                queues.add(
+                        targets.computeIfAbsent(
+                                new MessageQueue(name, host, id),
+                                target -> new QueueCopy(cluster, target)));
             }
             advancedNs = System.nanoTime();
             persist(() -> putTopic(host, queueCount, isOrdered));
