@@ -11,6 +11,7 @@ import io.waystation.store.lmdb.env.Directories;
 
 import org.jspecify.annotations.Nullable;
 
+import java.io.Closeable;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -34,6 +36,9 @@ import java.util.stream.Stream;
 public record StoredBackups(String location, Map<String, ?> access, String backup, Path scratch) {
     private static final String IMPLEMENTATION =
             "io.waystation.management.recovery.backup.repository.OfflineSource";
+    private static final String HOLDS =
+            "io.waystation.management.recovery.backup.repository.BackupHolds";
+    private static final Pattern SCHEDULED = Pattern.compile("-[0-9]{8}T[0-9]{6}Z");
     private static final String BUNDLES = "waystation-management|waystation-backup-libraries";
 
     public StoredBackups {
@@ -67,11 +72,30 @@ public record StoredBackups(String location, Map<String, ?> access, String backu
                 reportingErrors(
                         () -> {
                             try (OfflineBundles bundles = new OfflineBundles(scratch);
+                                    Closeable _ = hold(bundles, additional, bases);
                                     BackupSource source = open(bundles, until, additional, bases)) {
                                 reader.read(source);
                                 return true;
                             }
                         });
+    }
+
+    /** Keeps a node's schedule from deleting the named backups. A target holds its own. */
+    private Closeable hold(OfflineBundles bundles, List<Path> additional, List<Path> bases)
+            throws IOException {
+        List<Path> scheduled =
+                Stream.of(List.of(Path.of(location)), additional, bases)
+                        .flatMap(List::stream)
+                        .filter(
+                                path ->
+                                        Files.isDirectory(path)
+                                                && SCHEDULED
+                                                        .matcher(path.toAbsolutePath().toString())
+                                                        .find())
+                        .toList();
+        return scheduled.isEmpty() || isTarget()
+                ? () -> {}
+                : bundles.create(Closeable.class, HOLDS, BUNDLES, scheduled);
     }
 
     private BackupSource open(

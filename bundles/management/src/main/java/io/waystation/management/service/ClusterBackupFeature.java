@@ -10,7 +10,9 @@ import io.waystation.management.core.feature.Duty;
 import io.waystation.management.core.feature.LocalNode;
 import io.waystation.management.core.feature.ManagementFeature;
 import io.waystation.management.core.feature.NodeServices;
+import io.waystation.management.core.operation.OperationLedger;
 import io.waystation.management.core.operation.OperationRunner;
+import io.waystation.management.core.operation.OperationType;
 import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.management.core.state.KeyValueCache;
 import io.waystation.management.core.state.LocalBroker;
@@ -25,7 +27,6 @@ import io.waystation.management.recovery.backup.cluster.OutdatedMirrors;
 import io.waystation.management.recovery.backup.cluster.RunHistory;
 import io.waystation.management.recovery.backup.cluster.StandaloneGroups;
 import io.waystation.management.recovery.backup.repository.BackupTarget;
-import io.waystation.management.recovery.restore.RestoreAgent;
 import io.waystation.management.recovery.transfer.Attachments;
 import io.waystation.management.recovery.transfer.SettingsBackup;
 import io.waystation.spi.site.DisasterRecovery;
@@ -78,6 +79,7 @@ final class ClusterBackupFeature implements ManagementFeature {
         KeyValueCache store = node.get(KeyValueCache.class);
         GroupReader reader = node.get(GroupReader.class);
         LocalBroker broker = node.get(LocalBroker.class);
+        OperationLedger operations = node.get(OperationLedger.class);
         return new BackupNode(
                 node.get(NodeTransport.class),
                 node.get(NodeCalls.class),
@@ -94,7 +96,7 @@ final class ClusterBackupFeature implements ManagementFeature {
                 () ->
                         Files.exists(self.data().resolve(BackupSettings.PENDING))
                                 || Files.exists(self.data().resolve(RestoredGroup.PENDING)),
-                RestoreAgent::isStaging,
+                values -> !operations.conflicts(values, OperationType.TOPIC_RESTORE, "").isEmpty(),
                 new OutdatedMirrors(
                                 node.get(SiteConfigurations.class),
                                 node.dynamic(DisasterRecovery.class))

@@ -5,6 +5,7 @@ import io.waystation.management.cluster.plugin.rollout.PluginTransfer;
 import io.waystation.management.cluster.rules.NodeRules;
 import io.waystation.management.core.audit.AuditStore;
 import io.waystation.management.core.audit.AuditTransfer;
+import io.waystation.management.core.auth.ActionGuard;
 import io.waystation.management.core.feature.LocalNode;
 import io.waystation.management.core.feature.ManagementFeature;
 import io.waystation.management.core.feature.NodeServices;
@@ -60,7 +61,10 @@ final class TransferFeature implements ManagementFeature {
         Attachments attachments =
                 node.add(
                         new Attachments(
-                                new PluginTransfer(node.get(NodePlugins.class), store),
+                                new PluginTransfer(
+                                        node.get(NodePlugins.class),
+                                        store,
+                                        node.get(ActionGuard.class)),
                                 new AuditTransfer(node.get(AuditStore.class)),
                                 data));
         node.alarms(attachments.alarms());

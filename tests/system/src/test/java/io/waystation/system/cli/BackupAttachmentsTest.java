@@ -66,9 +66,11 @@ final class BackupAttachmentsTest {
         start(fresh, freshPort);
         succeed(asAdministrator(fresh, "plugin", "install", "migration-jms"));
 
-        succeed(
+        Outcome restored =
                 asAdministrator(
-                        fresh, "cluster", "restore", "--yes", "--target", target.toString()));
+                        fresh, "cluster", "restore", "--yes", "--target", target.toString());
+        succeed(restored);
+        assertPluginsNamed(restored);
 
         assertRestored(3, "protocol-http", "migration-jms");
     }
@@ -79,6 +81,8 @@ final class BackupAttachmentsTest {
         Path backup = isRecorded ? recorded("node") : nodeBackup();
         createFreshHome();
         succeed(run(fresh, "backup", "verify", backup.toString()));
+        assertPluginsNamed(
+                run(fresh, "backup", "restore", "--dry-run", "--settings", backup.toString()));
 
         succeed(run(fresh, "backup", "restore", "--replace", "--settings", backup.toString()));
         fresh.start();
@@ -153,6 +157,11 @@ final class BackupAttachmentsTest {
         fresh.killIdle();
     }
 
+    private static void assertPluginsNamed(Outcome preview) {
+        assertTrue(preview.err().contains("sample"), preview::err);
+        assertTrue(preview.err().contains("protocol-http"), preview::err);
+    }
+
     private void assertRestored(int installations, String... optionalPlugins) throws Exception {
         Path pending = fresh.directory().resolve("data/restored-attachments.zip");
         eventually(
@@ -169,6 +178,9 @@ final class BackupAttachmentsTest {
                 eventually(() -> isActive(api.get("/plugins"), name));
             }
             assertEquals(installations, api.get("/audit?words=INSTALL_PLUGIN").size());
+            JsonNode restored = api.get("/audit?words=RESTORE_PLUGIN");
+            assertEquals(2, restored.size(), restored::toString);
+            assertTrue(restored.toString().contains("sample"), restored::toString);
             assertTrue(api.get("/audit/verify").path("intact").asBoolean());
         }
     }

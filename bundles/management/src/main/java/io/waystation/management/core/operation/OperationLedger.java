@@ -115,7 +115,8 @@ public final class OperationLedger {
         return conflicts(shared.current(), type, subject);
     }
 
-    private List<Text> conflicts(KeyValues values, OperationType type, String subject) {
+    /** Like {@link #conflicts(OperationType, String)}, in the given state of the key-values. */
+    public List<Text> conflicts(KeyValues values, OperationType type, String subject) {
         return conflicts(Stream.concat(recorded(values), observed(values)), type.locks(subject));
     }
 

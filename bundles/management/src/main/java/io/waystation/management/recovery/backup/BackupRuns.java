@@ -8,6 +8,7 @@ import io.waystation.management.core.auth.ActionGuard;
 import io.waystation.management.core.state.KeyValueCache;
 import io.waystation.management.core.state.LocalBroker;
 import io.waystation.management.recovery.backup.BackupRun.Kind;
+import io.waystation.management.recovery.backup.repository.BackupHolds;
 import io.waystation.management.recovery.transfer.Attachments;
 import io.waystation.management.recovery.transfer.SettingsBackup;
 import io.waystation.spi.GroupName;
@@ -32,10 +33,12 @@ import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 
 /** Creates and verifies backups, one at a time on a dedicated thread. Thread-safe. */
 public final class BackupRuns implements AutoCloseable {
@@ -58,6 +61,8 @@ public final class BackupRuns implements AutoCloseable {
                     task -> Thread.ofPlatform().daemon().name("backups").unstarted(task));
 
     private volatile boolean isClosed;
+    private final AtomicReference<BackupHolds> restoreHold =
+            new AtomicReference<>(new BackupHolds(List.of()));
 
     /** The long-running part of a backup or verification, executed on the backup thread. */
     private interface Work {
@@ -205,7 +210,13 @@ public final class BackupRuns implements AutoCloseable {
      * @throws ManagementException CONFLICT if another run is in progress
      */
     List<BackupRun> check(Path directory, Requester requester) {
-        return check(DirectoryBackup.in(directory, archive()), requester);
+        DirectoryBackup backups = DirectoryBackup.in(directory, archive());
+        BackupHolds hold = backups.hold();
+        try {
+            return check(backups, requester);
+        } finally {
+            thread.execute(hold::close);
+        }
     }
 
     private synchronized List<BackupRun> check(DirectoryBackup backups, Requester requester) {
@@ -226,6 +237,11 @@ public final class BackupRuns implements AutoCloseable {
                                                                 backup, archive, scratch, progress),
                                                         Text.EMPTY)))
                 .toList();
+    }
+
+    /** Keeps the backup that the next start restores, in place of an earlier request's. */
+    void holdForRestore(DirectoryBackup backup) {
+        restoreHold.getAndSet(backup.hold()).close();
     }
 
     /**
@@ -344,6 +360,7 @@ public final class BackupRuns implements AutoCloseable {
     public void close() {
         isClosed = true;
         thread.shutdown();
+        Objects.requireNonNull(restoreHold.get()).close();
         try {
             if (!thread.awaitTermination(CLOSE_S_MAX, TimeUnit.SECONDS)) {
                 LOG.warn("A backup is still running at shutdown; it is incomplete");

@@ -226,6 +226,7 @@ public final class Backups {
                     if (!planned.group().equals(group)) {
                         throw Rejection.CONFIRMATION_REQUIRED.exception(planned.group());
                     }
+                    runs.holdForRestore(source);
                     // The launcher stages and installs the backup at the next start.
                     SecretFile.write(
                             data.resolve("restore"),

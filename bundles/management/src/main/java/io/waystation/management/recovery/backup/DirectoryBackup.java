@@ -6,6 +6,7 @@ import io.waystation.management.core.outbound.Outbound;
 import io.waystation.management.recovery.backup.repository.AvailableBackup;
 import io.waystation.management.recovery.backup.repository.BackupCatalog;
 import io.waystation.management.recovery.backup.repository.BackupChoice;
+import io.waystation.management.recovery.backup.repository.BackupHolds;
 import io.waystation.management.recovery.backup.repository.BackupTarget;
 import io.waystation.management.recovery.backup.repository.DirectoryTrees;
 import io.waystation.spi.WaystationException;
@@ -53,6 +54,14 @@ record DirectoryBackup(String id, List<StoredBackup> groups) {
                     .at("folder");
         }
         return BackupChoice.of(listing, "", 0).backup().id();
+    }
+
+    /** Keeps the backup from being deleted until the result is closed. */
+    BackupHolds hold() {
+        Path folder = groups.getFirst().folder();
+        return id.isEmpty()
+                ? new BackupHolds(List.of(folder))
+                : BackupHolds.inDirectory(folder, id);
     }
 
     /** Verifies one of the groups, and returns the number of its messages. */

@@ -1,5 +1,6 @@
 package io.waystation.management.recovery.backup;
 
+import io.waystation.management.recovery.backup.repository.BackupHolds;
 import io.waystation.management.recovery.backup.repository.DirectoryTrees;
 import io.waystation.spi.file.DurableFiles;
 
@@ -45,14 +46,14 @@ record ScheduledSets(Path root, String node) {
 
     /**
      * Marks a backup as verified, then deletes older backups that are unverified or exceed the
-     * number to keep.
+     * number to keep. A backup that is being read stays until a later call.
      */
     void complete(Path newest, int keep) throws IOException {
         DurableFiles.replace(newest.resolve(VERIFIED), "");
         deleteUnverifiedBefore(newest);
         int kept = 1;
         for (Path set : newestFirst()) {
-            if (set.compareTo(newest) < 0 && ++kept > keep) {
+            if (set.compareTo(newest) < 0 && ++kept > keep && !BackupHolds.isHeld(set)) {
                 delete(set);
             }
         }
@@ -61,7 +62,7 @@ record ScheduledSets(Path root, String node) {
     /** Deletes the backups that are older than {@code newest} and were never marked as verified. */
     void deleteUnverifiedBefore(Path newest) throws IOException {
         for (Path set : newestFirst()) {
-            if (set.compareTo(newest) < 0 && !isVerified(set)) {
+            if (set.compareTo(newest) < 0 && !isVerified(set) && !BackupHolds.isHeld(set)) {
                 delete(set);
             }
         }

@@ -92,11 +92,6 @@ public final class RestoreAgent implements AutoCloseable {
         executor.repeat(Duration.ZERO, POLL_INTERVAL, this::poll);
     }
 
-    /** Returns whether the shared key-values show a restore whose nodes may be reading backups. */
-    public static boolean isStaging(KeyValues shared) {
-        return RestoreRecord.in(shared).phase().isUndecided();
-    }
-
     RestoreParts node() {
         return node;
     }

@@ -15,6 +15,7 @@ import io.waystation.management.core.state.KeyValueCache;
 import io.waystation.management.core.state.LocalSettings;
 import io.waystation.management.recovery.backup.ScratchSpace;
 import io.waystation.management.recovery.backup.cluster.ClusterBackupService;
+import io.waystation.management.recovery.transfer.Attachments;
 import io.waystation.spi.site.SiteConfigurations;
 import io.waystation.spi.store.BackupArchive;
 import io.waystation.spi.store.BackupRestores;
@@ -54,6 +55,7 @@ public final class RestoreFeature implements ManagementFeature {
                         node.get(ActionGuard.class),
                         node.get(RestartCoordinator.class),
                         node.get(OperationLedger.class),
+                        node.get(Attachments.class),
                         node.get(ClusterBackupService.class)::configuredTarget,
                         node.get(LocalNode.class).clusterName(),
                         node.get(KeyValueCache.class).isStandalone(),

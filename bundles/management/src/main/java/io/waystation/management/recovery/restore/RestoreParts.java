@@ -13,6 +13,7 @@ import io.waystation.management.core.state.KeyValueCache;
 import io.waystation.management.core.state.LocalSettings;
 import io.waystation.management.recovery.backup.repository.BackupCatalog;
 import io.waystation.management.recovery.backup.repository.BackupTarget;
+import io.waystation.management.recovery.transfer.Attachments;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.site.SiteConfiguration;
 import io.waystation.spi.site.SiteConfigurations;
@@ -49,6 +50,7 @@ public record RestoreParts(
         ActionGuard guard,
         RestartCoordinator restarts,
         OperationLedger operations,
+        Attachments attachments,
         Supplier<Optional<BackupTarget>> configuredTarget,
         String clusterName,
         boolean isStandalone,

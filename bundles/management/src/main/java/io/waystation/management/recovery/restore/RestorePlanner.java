@@ -24,6 +24,8 @@ import io.waystation.spi.topology.GroupDefinition;
 import io.waystation.spi.topology.NodeInfo;
 import io.waystation.spi.topology.Topology;
 
+import java.io.IOException;
+import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -98,6 +100,9 @@ final class RestorePlanner {
             settings = new RestoredSettings(saved, former, keepsAccounts, notes);
             restoresAttachments =
                     settings.restoresAttachments(catalog.hasAttachments(choice.backup().id()));
+            if (restoresAttachments) {
+                notePlugins(catalog);
+            }
         } catch (WaystationException e) {
             throw new ManagementException(Reason.INVALID, Text.of(e), e);
         }
@@ -106,6 +111,20 @@ final class RestorePlanner {
         ControllerView view = current.view();
         topology = view == null ? Topology.EMPTY : view.state().topology();
         nodes = node.isStandalone() ? List.of(node.topology().self()) : topology.nodes().values();
+    }
+
+    private void notePlugins(BackupCatalog catalog) {
+        try (InputStream attachments = catalog.attachments(choice.backup().id())) {
+            notes.addAll(node.attachments().preview(attachments));
+        } catch (IOException e) {
+            throw Reason.FAILED
+                    .because(
+                            "BACKUP_PLUGINS_UNREADABLE",
+                            "Cannot read the plugins in {0}: {1}",
+                            choice.backup().id(),
+                            e)
+                    .causedBy(e);
+        }
     }
 
     Plan plan() {

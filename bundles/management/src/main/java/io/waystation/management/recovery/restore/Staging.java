@@ -177,6 +177,11 @@ final class Staging implements AutoCloseable {
                 };
         Path scratch = files.directory().resolve("download");
         try (BackupCatalog catalog = node.catalog(order.target())) {
+            catalog.hold(order.plan().backup());
+            hosted.stream()
+                    .map(RestorePreview.Group::base)
+                    .filter(base -> !base.isEmpty())
+                    .forEach(catalog::hold);
             for (RestorePreview.Group group : hosted) {
                 Path backup =
                         catalog.fetch(

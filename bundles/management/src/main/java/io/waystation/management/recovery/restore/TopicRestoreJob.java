@@ -107,7 +107,7 @@ public final class TopicRestoreJob implements Job {
     private Status run(Execution execution, Input input, BackupTarget target) {
         TopicCopy copy = new TopicCopy(cluster, execution, input.groups());
         try (BackupCatalog catalog = node.catalog(target)) {
-            BackupChoice choice = BackupChoice.of(catalog.list(), input.backup(), input.untilMs());
+            BackupChoice choice = catalog.choose(input.backup(), input.untilMs());
             List<AvailableBackup.Copy> groups =
                     choice.backup().groups().stream()
                             .sorted(Comparator.comparing(AvailableBackup.Copy::name))

@@ -9,6 +9,7 @@ import io.waystation.management.cluster.plugin.rollout.OptionalPlugin;
 import io.waystation.management.cluster.plugin.rollout.PluginTransfer;
 import io.waystation.management.core.audit.AuditTransfer;
 import io.waystation.management.core.state.DamageAlarms;
+import io.waystation.management.core.state.Sha256;
 import io.waystation.spi.alarm.NodeAlarmSource;
 import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.file.DurableFiles;
@@ -18,6 +19,7 @@ import io.waystation.spi.text.Text;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -26,10 +28,14 @@ import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipException;
 import java.util.zip.ZipFile;
+import java.util.zip.ZipInputStream;
 import java.util.zip.ZipOutputStream;
 
 /**
@@ -108,6 +114,85 @@ public final class Attachments {
                 "BACKUP_ATTACHMENTS_MISSING",
                 "The backup lacks the plugins and the audit log: {0}",
                 cause);
+    }
+
+    /**
+     * Returns a sentence for each plugin or jar in a backup's attachments that this node lacks, and
+     * that their import would therefore install. It stops reading at the audit log.
+     */
+    public List<Text> preview(InputStream attachments) throws IOException {
+        List<Text> notes = new ArrayList<>();
+        try (ZipInputStream zip = new ZipInputStream(new BufferedInputStream(attachments))) {
+            for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+                if (entry.getName().equals(AUDIT)) {
+                    return notes;
+                }
+                preview(entry, jar(zip)).ifPresent(notes::add);
+            }
+        } catch (ZipException | EOFException e) {
+            LOG.debug("The attachments of the backup are damaged", e);
+        }
+        notes.add(
+                Text.of(
+                        "RESTORE_PLUGINS_UNKNOWN",
+                        "The backup's plugins are damaged or missing, so not all of them can be"
+                                + " named"));
+        return notes;
+    }
+
+    private Optional<Text> preview(ZipEntry entry, byte[] jar) throws IOException {
+        String[] path = entry.getName().split("/", 3);
+        if (path[0].equals(PLUGINS)) {
+            return previewJar(entry, jar);
+        }
+        Optional<OptionalPlugin> optional =
+                path[0].equals(OPTIONAL) && path.length == 3
+                        ? OptionalPlugin.named(path[1])
+                        : Optional.empty();
+        if (entry.isDirectory()) {
+            return optional.filter(plugin -> !plugins.optional().contains(plugin))
+                    .map(
+                            _ ->
+                                    Text.of(
+                                            "RESTORE_OPTIONAL_PLUGIN",
+                                            "The restore installs the optional plugin {0}, which is"
+                                                    + " not installed now",
+                                            path[1]));
+        }
+        String sha256 = Sha256.hex(jar);
+        return optional.filter(plugin -> !plugins.hasUpload(plugin, sha256))
+                .map(
+                        _ ->
+                                Text.of(
+                                        "RESTORE_PLUGIN_JAR",
+                                        "The restore adds an uploaded jar (SHA-256 {1}) to the"
+                                                + " plugin {0}",
+                                        path[1],
+                                        sha256));
+    }
+
+    private Optional<Text> previewJar(ZipEntry entry, byte[] jar) throws IOException {
+        try {
+            PluginFile file = PluginFile.read(jar);
+            return plugins.has(file.symbolicName())
+                    ? Optional.empty()
+                    : Optional.of(
+                            Text.of(
+                                    "RESTORE_PLUGIN",
+                                    "The restore installs and runs the uploaded plugin {0} {1}"
+                                        + " (SHA-256 {2}), which is not installed now. To prevent"
+                                        + " that, keep the current accounts",
+                                    file.symbolicName(),
+                                    file.version(),
+                                    file.sha256()));
+        } catch (ManagementException e) {
+            return Optional.of(
+                    Text.of(
+                            "RESTORE_PLUGIN_REFUSED",
+                            "The backup's {0} is not installed: {1}",
+                            entry.getName(),
+                            e.text()));
+        }
     }
 
     /**
@@ -191,12 +276,16 @@ public final class Attachments {
 
     private static byte[] jar(ZipFile zip, ZipEntry entry) throws IOException {
         try (InputStream in = zip.getInputStream(entry)) {
-            byte[] jar = in.readNBytes(PluginFile.BYTES_MAX + 1);
-            if (jar.length > PluginFile.BYTES_MAX) {
-                throw new ZipException("A jar is too large");
-            }
-            return jar;
+            return jar(in);
         }
+    }
+
+    private static byte[] jar(InputStream in) throws IOException {
+        byte[] jar = in.readNBytes(PluginFile.BYTES_MAX + 1);
+        if (jar.length > PluginFile.BYTES_MAX) {
+            throw new ZipException("A jar is too large");
+        }
+        return jar;
     }
 
     /** Returns the alarm about attachments that could not be imported. */

@@ -43,6 +43,22 @@ final class ScheduledSetsTest {
     }
 
     @Test
+    void keepsABackupUntilTheHoldOfItsReaderHasExpired() throws IOException {
+        ScheduledSets sets = new ScheduledSets(root, "n1");
+        Path read = create(sets, 1);
+        Path abandoned = create(sets, 2);
+        Files.createFile(read.resolve("19700101T000001Z.reader.4102444800000.a"));
+        Files.createFile(abandoned.resolve("19700101T000002Z.reader.1000.b"));
+        Path newest = create(sets, 3);
+
+        sets.complete(newest, 1);
+
+        try (Stream<Path> left = Files.list(root)) {
+            assertEquals(Set.of(read, newest), Set.copyOf(left.toList()));
+        }
+    }
+
+    @Test
     void theListSurvivesARestartAndShowsAnInterruptedRunAsFailed() {
         NodeRunFile before = new NodeRunFile(root);
         BackupRun done =

@@ -173,6 +173,9 @@ final class RestoreCommand implements Callable<Integer> {
         Restore restore = listed.including(source.groups(), configuration);
         describe(restore, configuration);
         System.err.println("Reading the backup " + source.id());
+        if (saved != null) {
+            from.printPlugins(source);
+        }
         replaced.forEach(path -> System.err.println("To be replaced: " + path));
         List<BackupOrigin> hosted = restore.select(source.groups());
         if (isDryRun) {

@@ -24,7 +24,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.zip.ZipEntry;
 import java.util.zip.ZipException;
+import java.util.zip.ZipFile;
 
 /** The arguments with which an offline command names a backup. */
 final class SourceOptions extends TargetAccess {
@@ -110,6 +112,32 @@ final class SourceOptions extends TargetAccess {
                             + " are damaged or missing. Its messages and settings can be restored"
                             + " without them",
                     e);
+        }
+    }
+
+    /** Names the plugins that the node installs after a restore with the backup's settings. */
+    void printPlugins(BackupSource source) throws IOException {
+        try (ScratchDirectory download = new ScratchDirectory(scratch)) {
+            Path file =
+                    Files.createDirectories(download.path()).resolve(BackupAttachments.IN_BACKUP);
+            source.fetchAttachments(file);
+            if (Files.exists(file)) {
+                try (ZipFile zip = new ZipFile(file.toFile())) {
+                    zip.stream()
+                            .map(ZipEntry::getName)
+                            .filter(name -> name.contains("/"))
+                            .map(name -> name.replaceAll("^[^/]*/|\\.jar$|/$", ""))
+                            .forEach(
+                                    name ->
+                                            System.err.println(
+                                                    "Plugin to be installed, unless the node has"
+                                                            + " it: "
+                                                            + ControlCharacters.escape(name)));
+                }
+            }
+        } catch (ZipException | EOFException e) {
+            System.err.println(
+                    "Warning: the backup's plugins and audit log are damaged or missing");
         }
     }
 

@@ -1,15 +1,18 @@
 package io.waystation.management.cluster.plugin.rollout;
 
+import io.waystation.management.Change;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.cluster.plugin.Plugin;
 import io.waystation.management.cluster.plugin.PluginFile;
+import io.waystation.management.core.auth.ActionGuard;
 import io.waystation.management.core.state.KeyValueCache;
 import io.waystation.management.core.state.Sha256;
 import io.waystation.spi.text.Text;
 
 import java.io.IOException;
 import java.nio.channels.Channels;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
@@ -17,14 +20,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
 /**
  * Lists a node's plugins for a backup, and installs those of a restored backup in the cluster. A
- * restore only adds plugins: it neither replaces nor removes one. Thread-safe; methods block, and
- * throw a {@link ManagementException}.
+ * restore only adds plugins: it neither replaces nor removes one. Each addition is audited.
+ * Thread-safe; methods block, and throw a {@link ManagementException}.
  */
-public record PluginTransfer(NodePlugins plugins, KeyValueCache store) {
+public record PluginTransfer(NodePlugins plugins, KeyValueCache store, ActionGuard guard) {
     /**
      * Returns the jars of the plugins that do not ship with the product, by symbolic name. They are
      * in the order of their installation, so that each follows the plugins that it needs.
@@ -60,11 +64,21 @@ public record PluginTransfer(NodePlugins plugins, KeyValueCache store) {
         return plugins.jarsOf(plugin).store().list();
     }
 
+    /** Returns whether this node has a plugin of a name, which a restore then leaves alone. */
+    public boolean has(String name) throws IOException {
+        return plugins.installed().isShipped(name) || !plugins.installed().jars(name).isEmpty();
+    }
+
+    /** Returns whether this node has an uploaded jar of an optional plugin. */
+    public boolean hasUpload(OptionalPlugin plugin, String sha256) {
+        return Files.exists(plugins.jarsOf(plugin).store().path(sha256));
+    }
+
     /** Makes all nodes install a plugin, unless this node or the cluster knows one of its name. */
     public void restoreJar(byte[] jar) throws IOException {
         PluginFile file = PluginFile.read(jar);
         String name = file.symbolicName();
-        if (plugins.installed().isShipped(name) || !plugins.installed().jars(name).isEmpty()) {
+        if (has(name)) {
             return;
         }
         Optional<Text> obstacle = PluginCatalog.of(store.current()).obstacle(name);
@@ -75,19 +89,43 @@ public record PluginTransfer(NodePlugins plugins, KeyValueCache store) {
         PluginRelease release =
                 new PluginRelease(
                         UUID.randomUUID().toString(), name, file.version(), file.sha256());
-        boolean unused = PluginCatalog.update(store, catalog -> catalog.withRestored(release));
+        if (PluginCatalog.update(store, catalog -> catalog.withRestored(release))) {
+            audit(name, file.version() + " sha256=" + file.sha256());
+        }
         plugins.wake();
     }
 
     /** Installs an optional plugin, unless an administrator has removed it since the restore. */
     public void restoreOptional(OptionalPlugin plugin) {
-        store.change(shared -> plugin.isRemovedIn(shared) ? Map.of() : plugin.installation());
+        AtomicBoolean isAdded = new AtomicBoolean();
+        store.change(
+                shared -> {
+                    isAdded.set(!plugin.isRemovedIn(shared) && !plugin.isInstalledIn(shared));
+                    return plugin.isRemovedIn(shared) ? Map.of() : plugin.installation();
+                });
+        if (isAdded.get()) {
+            audit(plugin.symbolicName(), "");
+        }
     }
 
     /** Stores an uploaded jar of an optional plugin on this node. */
     public void restoreUpload(OptionalPlugin plugin, byte[] jar) {
+        String sha256 = Sha256.hex(jar);
+        boolean isNew = !hasUpload(plugin, sha256);
         plugins.jarsOf(plugin)
                 .store()
-                .put(Sha256.hex(jar), target -> Channels.newOutputStream(target).write(jar));
+                .put(sha256, target -> Channels.newOutputStream(target).write(jar));
+        if (isNew) {
+            audit(plugin.symbolicName(), "jar sha256=" + sha256);
+        }
+    }
+
+    private void audit(String name, String details) {
+        guard.record(
+                "restore",
+                "automatic",
+                "RESTORE_PLUGIN",
+                new Change(name, "", details),
+                ActionGuard.DONE);
     }
 }

@@ -32,7 +32,7 @@ import java.util.function.Supplier;
  * @param controllerState captures the document from which a restore rebuilds the controller
  * @param isOnDuty whether this node is elected to start scheduled backups
  * @param isRestoring whether a restore has yet to finish; no backup starts until it has
- * @param isStaging whether the key-values show a restore that may be reading backups
+ * @param hasRestore whether the key-values show a restore of the cluster or of a topic
  * @param isOutdatedMirror whether this site's copy of a group may be far behind the other site's
  * @param audit records the end of a run that this node coordinated
  */
@@ -48,7 +48,7 @@ public record BackupNode(
         Attachments attachments,
         BooleanSupplier isOnDuty,
         BooleanSupplier isRestoring,
-        Predicate<KeyValues> isStaging,
+        Predicate<KeyValues> hasRestore,
         Predicate<String> isOutdatedMirror,
         Consumer<ClusterRun> audit,
         InstantSource clock) {
@@ -62,7 +62,7 @@ public record BackupNode(
 
     /** Throws CONFLICT if no backup may be deleted, because a restore may be reading it. */
     void requireNoRestore(KeyValues values) {
-        if (isStaging.test(values)) {
+        if (hasRestore.test(values)) {
             throw Rejection.RESTORE_IN_PROGRESS.exception();
         }
     }

@@ -18,7 +18,7 @@ import io.waystation.spi.store.StoredBackup;
 import io.waystation.spi.text.Text;
 
 import java.io.IOException;
-import java.io.OutputStream;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
 import java.nio.file.Files;
@@ -39,6 +39,7 @@ public final class BackupCatalog implements AutoCloseable {
     private final BackupTarget target;
     private final BackupArchive archive;
     private final BackupRepository repository;
+    private final BackupHolds holds = new BackupHolds(List.of());
 
     public BackupCatalog(BackupTarget target, Outbound outbound, BackupArchive archive) {
         this.target = target;
@@ -72,6 +73,25 @@ public final class BackupCatalog implements AutoCloseable {
         unreadable.addAll(listing.unreadable());
         backups.sort(Comparator.comparingLong(AvailableBackup::startedMs).reversed());
         return new AvailableBackup.Listing(backups, unreadable);
+    }
+
+    /** Chooses backups as {@link BackupChoice#of} does, and {@linkplain #hold holds} them. */
+    public BackupChoice choose(String id, long untilMs) {
+        BackupChoice choice = BackupChoice.of(list(), id, untilMs);
+        hold(choice.backup().id());
+        choice.backup()
+                .groups()
+                .forEach(group -> choice.base(group.name()).ifPresent(base -> hold(base.id())));
+        return choice;
+    }
+
+    /** Keeps a backup from being deleted until this catalog is closed. */
+    public void hold(String id) {
+        if (AvailableBackup.isNodeBackup(id)) {
+            holds.add(Path.of(id));
+        } else {
+            repository.hold(id, holds);
+        }
     }
 
     /** Returns whether a directory has the manifest of a group, or subdirectories that do. */
@@ -250,18 +270,23 @@ public final class BackupCatalog implements AutoCloseable {
      */
     public void fetchAttachments(String id, Path file) throws IOException {
         if (hasAttachments(id)) {
-            BackupAttachments.write(
-                    file, channel -> copyAttachments(id, Channels.newOutputStream(channel)));
+            try (InputStream in = attachments(id)) {
+                BackupAttachments.write(
+                        file, channel -> in.transferTo(Channels.newOutputStream(channel)));
+            }
         }
     }
 
-    private void copyAttachments(String id, OutputStream out) throws IOException {
+    /**
+     * Opens the attachments of a backup that has them. The stream ends early where they are lost.
+     */
+    public InputStream attachments(String id) throws IOException {
         if (AvailableBackup.isNodeBackup(id)) {
-            BackupAttachments.copy(Path.of(id), out);
-        } else {
-            ClusterBackup backup = repository.find(id);
-            repository.copy(backup, Objects.requireNonNull(backup.attachments()), out);
+            Path file = Path.of(id, BackupAttachments.IN_BACKUP);
+            return Files.exists(file) ? Files.newInputStream(file) : InputStream.nullInputStream();
         }
+        ClusterBackup backup = repository.find(id);
+        return repository.read(backup, Objects.requireNonNull(backup.attachments()));
     }
 
     /**
@@ -314,6 +339,7 @@ public final class BackupCatalog implements AutoCloseable {
 
     @Override
     public void close() {
+        holds.close();
         repository.close();
     }
 }

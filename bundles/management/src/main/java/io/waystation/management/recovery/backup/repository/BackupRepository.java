@@ -7,13 +7,16 @@ import io.waystation.management.core.outbound.Outbound;
 import io.waystation.spi.store.BackupProgress;
 import io.waystation.spi.text.Text;
 
-import java.io.IOException;
-import java.io.OutputStream;
+import java.io.ByteArrayInputStream;
+import java.io.InputStream;
+import java.io.SequenceInputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.Enumeration;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -128,11 +131,15 @@ public final class BackupRepository implements AutoCloseable {
      * Deletes a series, manifests first, and no other file in its directory. It needs no
      * passphrase, and can be repeated after an interruption.
      *
-     * @throws ManagementException NOT_FOUND if there is no such series
+     * @throws ManagementException NOT_FOUND if there is no such series, CONFLICT if it has a reader
      */
     public void deleteSeries(String name) {
         if (listSeries().stream().noneMatch(series -> series.name().equals(name))) {
             throw ManagementException.notFound("backup series", name);
+        }
+        Optional<String> held = BackupHolds.heldRuns(store, name + "/backups").stream().findAny();
+        if (held.isPresent()) {
+            throw BackupHolds.refusal(name + "/" + held.get());
         }
         manifests(name).forEach(store::delete);
         blobs(name).forEach(store::delete);
@@ -167,16 +174,40 @@ public final class BackupRepository implements AutoCloseable {
                 .orElseThrow(() -> new ManagementException(Reason.NOT_FOUND, missing(id)));
     }
 
-    /** Writes a backup's blobs to a stream up to the first damaged one. */
-    void copy(ClusterBackup backup, List<Blob> blobs, OutputStream out) throws IOException {
-        Series series = seriesOf(backup.id());
-        for (Blob blob : blobs) {
-            Optional<byte[]> content = series.read(blob);
-            if (content.isEmpty()) {
-                return;
-            }
-            out.write(content.get());
+    /** Adds a backup to a reader's holds. */
+    void hold(String id, BackupHolds holds) {
+        if (BACKUP_ID.matcher(id).matches()) {
+            holds.addClusterBackup(store, id);
         }
+    }
+
+    /** Returns a backup's blobs up to the first damaged one. Each is downloaded when it is read. */
+    @SuppressWarnings("JdkObsolete") // SequenceInputStream takes only an Enumeration.
+    InputStream read(ClusterBackup backup, List<Blob> blobs) {
+        Series series = seriesOf(backup.id());
+        Iterator<InputStream> parts =
+                blobs.stream()
+                        .map(series::read)
+                        .takeWhile(Optional::isPresent)
+                        .<InputStream>map(
+                                content -> new ByteArrayInputStream(content.orElseThrow()))
+                        .iterator();
+        return new SequenceInputStream(
+                new Enumeration<>() {
+                    @Override
+                    public boolean hasMoreElements() {
+                        return parts.hasNext();
+                    }
+
+                    @Override
+                    public InputStream nextElement() {
+                        return parts.next();
+                    }
+                }) {
+            /** The inherited method would download the rest. */
+            @Override
+            public void close() {}
+        };
     }
 
     /** Returns the controller's state as it was passed to {@link Series#complete}. */

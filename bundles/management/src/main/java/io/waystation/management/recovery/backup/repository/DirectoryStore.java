@@ -9,10 +9,13 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -67,14 +70,30 @@ record DirectoryStore(Path root) implements ObjectStore {
 
     @Override
     public List<String> list(String path) {
-        try (Stream<Path> files = Files.walk(root.resolve(path))) {
-            return files.filter(file -> !Files.isDirectory(file))
-                    .map(file -> root.relativize(file).toString())
-                    .toList();
-        } catch (NoSuchFileException e) {
-            return List.of();
+        List<String> keys = new ArrayList<>();
+        try {
+            collect(root.resolve(path), keys);
+            return keys;
         } catch (IOException | UncheckedIOException e) {
             throw failed(e);
+        }
+    }
+
+    /** Unlike {@link Files#walk}, it does not fail if a reader removes its hold meanwhile. */
+    private void collect(Path path, List<String> keys) throws IOException {
+        try {
+            if (Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS)
+                    .isDirectory()) {
+                try (Stream<Path> entries = Files.list(path)) {
+                    for (Path entry : entries.toList()) {
+                        collect(entry, keys);
+                    }
+                }
+            } else if (!Files.isDirectory(path)) {
+                keys.add(root.relativize(path).toString());
+            }
+        } catch (NoSuchFileException e) {
+            // An object that does not exist is not listed.
         }
     }
 

@@ -78,7 +78,7 @@ public final class OfflineSource implements BackupSource {
 
     private BackupChoice choice() {
         if (choice == null) {
-            choice = translating(() -> BackupChoice.of(catalog.list(), backup, untilMs));
+            choice = translating(() -> catalog.choose(backup, untilMs));
         }
         return choice;
     }

@@ -1,5 +1,8 @@
 package io.waystation.management.recovery.backup.repository;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -18,18 +21,23 @@ import java.util.stream.Collectors;
  * only objects that the plan does not list.
  */
 public final class Pruning {
-    private final Series series;
-    private final List<String> paths;
+    private static final Logger LOG = LoggerFactory.getLogger(Pruning.class);
 
-    private Pruning(Series series, List<String> paths) {
+    private final Series series;
+    private final List<String> runs;
+    private final List<String> blobs;
+
+    private Pruning(Series series, List<String> runs, List<String> blobs) {
         this.series = series;
-        this.paths = paths;
+        this.runs = runs;
+        this.blobs = blobs;
     }
 
     /**
      * Plans to keep the newest backup, and all backups up to the {@code keep} newest good ones. A
      * backup is good if it has no warning and none of its objects is missing. An older backup with
-     * a warning is kept only if it has a group's newest confirmed copy.
+     * a warning is kept only if it has a group's newest confirmed copy. A backup that has a
+     * {@linkplain BackupHolds reader} is kept in addition.
      *
      * @param run the current run; its objects and those of later runs are never deleted
      */
@@ -38,7 +46,7 @@ public final class Pruning {
         Set<String> blobs = series.names("data").collect(Collectors.toCollection(TreeSet::new));
         Set<String> needed = new HashSet<>();
         Set<String> damagedRuns = new HashSet<>();
-        List<String> paths = new ArrayList<>();
+        List<String> obsolete = new ArrayList<>();
         Set<String> covered = new HashSet<>();
         boolean hasNewest = false;
         int good = 0;
@@ -52,7 +60,7 @@ public final class Pruning {
                             .map(GroupCopy::group)
                             .toList();
             if (good >= keep || (hasWarning && hasNewest && covered.containsAll(confirmed))) {
-                paths.add("backups/" + each);
+                obsolete.add(each);
                 continue;
             }
             Set<String> own = new HashSet<>();
@@ -69,6 +77,13 @@ public final class Pruning {
                 good += hasWarning ? 0 : 1;
             }
         }
+        for (String held : series.heldRuns()) {
+            if (obsolete.remove(held)) {
+                LOG.info("Backup {} is kept until it is no longer read", held);
+                series.manifest(held).ifPresent(backup -> series.collectBlobs(backup, needed));
+            }
+        }
+        List<String> garbage = new ArrayList<>();
         Predicate<String> isResumable =
                 series.resumes() ? Resumption.usableRuns(series, run) : _ -> false;
         for (String blob : blobs) {
@@ -77,14 +92,23 @@ public final class Pruning {
                     && !needed.contains(blob)
                     && !isResumable.test(writer)
                     && !damagedRuns.contains(writer)) {
-                paths.add("data/" + blob);
+                garbage.add(blob);
             }
         }
-        return new Pruning(series, paths);
+        return new Pruning(series, obsolete, garbage);
     }
 
-    /** Deletes the objects, manifests first, so that an interruption leaves no broken backup. */
+    /**
+     * Deletes the objects, manifests first, so that an interruption leaves no broken backup. It
+     * stops with CONFLICT at a backup that has gained a reader since the planning.
+     */
     public void execute() {
-        paths.forEach(series::delete);
+        for (String run : runs) {
+            if (series.heldRuns().contains(run)) {
+                throw BackupHolds.refusal(series.name() + "/" + run);
+            }
+            series.delete("backups/" + run);
+        }
+        blobs.forEach(blob -> series.delete("data/" + blob));
     }
 }

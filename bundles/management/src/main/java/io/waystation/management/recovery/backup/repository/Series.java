@@ -94,6 +94,11 @@ public final class Series {
                 .toList();
     }
 
+    /** Returns the runs whose backups something is reading. */
+    Set<String> heldRuns() {
+        return BackupHolds.heldRuns(store, name + "/backups");
+    }
+
     /** Returns the names of the objects in a directory of this series. */
     Stream<String> names(String directory) {
         String path = name + "/" + directory;
