@@ -317,7 +317,7 @@ final class GroupQueues {
         try {
             OptionalLong committed =
                     localOffsets == null
-                            ? await(calls.committed(options.group(), queue))
+                            ? await(calls.resumeOffset(options.group(), queue))
                             : localOffsets.get(queue);
             long offset = committed.isPresent() ? committed.getAsLong() : firstOffset(queue);
             if (add(reader)) {

@@ -305,7 +305,7 @@ public final class PollingConsumer implements AutoCloseable {
         OptionalLong committed =
                 options.isBroadcasting()
                         ? OptionalLong.empty()
-                        : await(calls.committed(options.group(), cursor.queue));
+                        : await(calls.resumeOffset(options.group(), cursor.queue));
         if (committed.isPresent()) {
             cursors.start(cursor, committed.getAsLong(), true);
             return;

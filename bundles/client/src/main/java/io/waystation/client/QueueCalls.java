@@ -154,7 +154,17 @@ final class QueueCalls {
 
     /** Fetches the group's committed offset in a queue, if it has one. */
     CompletableFuture<OptionalLong> committed(String group, MessageQueue queue) {
-        return committed(group, queue, false);
+        return query(queue, offsetQuery(group, queue, false));
+    }
+
+    /**
+     * Fetches the offset at which a consumer continues. Waystation also reports one for a queue in
+     * which a group that reads the topic has not committed, so that its backlog is not skipped.
+     */
+    CompletableFuture<OptionalLong> resumeOffset(String group, MessageQueue queue) {
+        return query(
+                queue,
+                offsetQuery(group, queue, false).add(WaystationRequestCode.CONSUMER_FIELD, "1"));
     }
 
     /**
@@ -169,7 +179,7 @@ final class QueueCalls {
             return offsetSince(queue, since)
                     .thenCompose(
                             latest ->
-                                    committed(group, queue, true)
+                                    query(queue, offsetQuery(group, queue, true))
                                             .thenApply(offset -> offset.orElse(latest)));
         }
         return start.timeMs() >= 0 ? offsetAt(queue, start.timeMs()) : offsetSince(queue, since);
@@ -206,12 +216,13 @@ final class QueueCalls {
         }
     }
 
-    private CompletableFuture<OptionalLong> committed(
-            String group, MessageQueue queue, boolean zeroIfNew) {
-        RemotingCommand request =
-                request(RequestCode.QUERY_CONSUMER_OFFSET, queue)
-                        .add("consumerGroup", group)
-                        .add("setZeroIfNotFound", zeroIfNew);
+    private RemotingCommand offsetQuery(String group, MessageQueue queue, boolean zeroIfNew) {
+        return request(RequestCode.QUERY_CONSUMER_OFFSET, queue)
+                .add("consumerGroup", group)
+                .add("setZeroIfNotFound", zeroIfNew);
+    }
+
+    private CompletableFuture<OptionalLong> query(MessageQueue queue, RemotingCommand request) {
         return readAddress(queue)
                 .thenCompose(
                         address ->

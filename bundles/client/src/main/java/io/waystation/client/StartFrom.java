@@ -1,7 +1,8 @@
 package io.waystation.client;
 
 /**
- * The position at which a consumer group starts in a queue for which it has no committed offset.
+ * The position at which a consumer group starts in a topic in which it has no committed offset. On
+ * Waystation, a group that already reads the topic starts any further queue at its oldest message.
  * Immutable.
  */
 public final class StartFrom {

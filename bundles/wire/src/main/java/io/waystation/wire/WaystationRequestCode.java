@@ -80,7 +80,8 @@ public final class WaystationRequestCode {
     /**
      * The header field that marks a pull or offset commit as coming from a consumer whose offsets
      * the broker stores. It is needed because such a request can reach a new master before the
-     * consumer's heartbeat does.
+     * consumer's heartbeat does. In an offset query, it asks for the start of a group that reads
+     * the topic but has no offset in the queue.
      */
     public static final String CONSUMER_FIELD = "waystationConsumer";
 

@@ -22,6 +22,7 @@ import io.waystation.broker.group.lifecycle.StrategyEpochs;
 import io.waystation.broker.group.metadata.DeletionLog;
 import io.waystation.broker.group.metadata.LockCommands;
 import io.waystation.broker.group.metadata.LockWriter;
+import io.waystation.broker.group.metadata.Newcomers;
 import io.waystation.broker.group.metadata.OffsetCommands;
 import io.waystation.broker.group.metadata.OffsetWriter;
 import io.waystation.broker.group.metadata.RedeliveryLog;
@@ -40,6 +41,7 @@ import io.waystation.broker.group.produce.MessageEncoder;
 import io.waystation.broker.group.produce.SendQueue;
 import io.waystation.broker.group.produce.SendWriter;
 import io.waystation.broker.group.readers.ReaderSync;
+import io.waystation.broker.group.readers.StartOffsets;
 import io.waystation.broker.group.retention.RetentionControl;
 import io.waystation.broker.group.retention.RetentionService;
 import io.waystation.broker.group.retention.TrimHold;
@@ -99,6 +101,7 @@ public final class GroupEngine {
     private final ScheduledMessages scheduled;
     private final RemovalLog removals;
     private final ReaderSync readers;
+    private final StartOffsets starts;
     private final ReplicaLifecycle lifecycle;
     private final CommandQueue commands;
     private final ResetLog resets;
@@ -182,7 +185,29 @@ public final class GroupEngine {
         store.startReclaiming(Pins.prefixes());
         ArrivalNotifier arrivals = new ArrivalNotifier(this::arrived);
         StateLimits limits = new StateLimits(state, lifecycle.alarms().ofMaster());
-        offsets = new OffsetWriter(overlay, pipeline, batchedOffsets, limits, executor, commands);
+        offsets =
+                new OffsetWriter(
+                        overlay,
+                        pipeline,
+                        batchedOffsets,
+                        limits,
+                        new Newcomers(clock),
+                        executor,
+                        commands);
+        readers =
+                new ReaderSync(
+                        setup.group(),
+                        new ReaderSync.Parts(
+                                state,
+                                view,
+                                offsets,
+                                pipeline,
+                                alarms(),
+                                isEverySiteAtLevel4,
+                                levels::isAtLevel6),
+                        clock,
+                        commands);
+        starts = new StartOffsets(view, offsets, readers, commands);
         resets = new ResetLog(store, pipeline, offsets, environment, commands);
         redeliveries = new RedeliveryLog(store, pipeline, isEverySiteAtLevel4, commands);
         DeletionLog deletions =
@@ -241,6 +266,7 @@ public final class GroupEngine {
                                 clock,
                                 environment.random(),
                                 commands,
+                                starts,
                                 listeners.pops()::onPopExpired,
                                 isEverySiteAtLevel4));
         deadLetters =
@@ -324,12 +350,6 @@ public final class GroupEngine {
                                 retention::discarded),
                         executor,
                         commands);
-        readers =
-                new ReaderSync(
-                        setup.group(),
-                        new ReaderSync.Parts(state, view, offsets, isEverySiteAtLevel4),
-                        clock,
-                        commands);
         // The features are always called in this order. The settings precede their users.
         // Sends come next, so that waiting sends get
         // the pipeline capacity that a commit frees. The disk guard precedes retention and pending
@@ -343,6 +363,7 @@ public final class GroupEngine {
                         pops,
                         disk,
                         readers,
+                        starts,
                         storage,
                         retention,
                         pending,
@@ -428,6 +449,10 @@ public final class GroupEngine {
 
     public ReaderSync readers() {
         return readers;
+    }
+
+    public StartOffsets starts() {
+        return starts;
     }
 
     public StorageGuard storage() {

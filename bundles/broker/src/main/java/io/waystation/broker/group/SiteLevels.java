@@ -26,6 +26,13 @@ record SiteLevels(NodeEnvironment environment, SiteGate site, GroupState state, 
                         : StateKeys.exists(store.state(), StateKeys.REMOVAL));
     }
 
+    boolean isAtLevel6() {
+        return environment.features().isEnabled(FeatureLevel.V6)
+                && (isPeerKnown()
+                        ? site.fence().peerSupports(FeatureLevel.V6)
+                        : !state.readers().answeredTopics().isEmpty());
+    }
+
     private boolean isPeerKnown() {
         return site.fence().peerSupports(FeatureLevel.V1);
     }

@@ -191,7 +191,7 @@ public final class Broker implements AutoCloseable {
             masterCheck = new MasterCheck(engine.replica(), clock, executor);
             port.vip().open();
             topicReaders = node.topicReaders();
-            topicReaders.add(options.group(), engine.readers());
+            topicReaders.add(options.group(), engine.readers(), options.topology()::clusterGroups);
             executor.execute(automaticTopics::poll);
             routes.start(executor);
             timers.schedule(TICK_NS, this::tick);

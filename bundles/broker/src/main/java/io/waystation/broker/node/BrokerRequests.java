@@ -92,7 +92,7 @@ final class BrokerRequests implements RequestHandler {
         this.recalls = new RecallProcessor(context, engine.pending());
         this.pulls = pulls;
         this.replication = replication;
-        this.offsets = new OffsetProcessor(context, engine.offsets(), sessions);
+        this.offsets = new OffsetProcessor(context, engine.offsets(), engine.starts(), sessions);
         this.sessions = new SessionProcessor(sessions);
         this.locks = new LockProcessor(context, engine.locks(), sessions);
         this.sendBacks = new SendBackProcessor(context, engine.sends());

@@ -106,7 +106,12 @@ final class ClientServices implements AutoCloseable {
         expiry = new OnDemandTimer(timers, EXPIRY_INTERVAL_NS, this::expireRequests);
         pulls =
                 new PullProcessor(
-                        context, engine.offsets(), engine.master(), sessions, expiry::start);
+                        context,
+                        engine.offsets(),
+                        engine.starts(),
+                        engine.master(),
+                        sessions,
+                        expiry::start);
         pops = new PopProcessor(context, engine.pops(), sessions, expiry::start);
         redelivery = new PopRedelivery(context, engine.alarms(), engine.pops(), engine.offsets());
         transactions = new TransactionProcessor(context, engine.pending(), sessions);

@@ -1,12 +1,15 @@
 package io.waystation.broker.node;
 
 import io.waystation.broker.group.format.EntryCodec;
+import io.waystation.broker.group.format.Subscription;
 import io.waystation.broker.group.readers.AnnouncedReaders;
+import io.waystation.broker.group.readers.Peers;
 import io.waystation.broker.group.readers.ReaderSync;
 import io.waystation.broker.group.readers.TopicReader;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
+import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.env.NodeClock;
 import io.waystation.spi.transport.ChannelListener;
 import io.waystation.spi.transport.NodeChannel;
@@ -22,7 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Gatherers;
+import java.util.function.Supplier;
 
 /**
  * Carries the {@linkplain ReaderSync announcements of readers} between the broker groups of all
@@ -30,14 +33,18 @@ import java.util.stream.Gatherers;
  * nothing. Thread-safe.
  *
  * <pre>
- * int8  version
- * text  broker group (int16 length, then UTF-8)
+ * int8  kind: 1 = some readers; from feature level 6 also 2 = a part of all, and 3 = a question
+ * text  the broker group that announces or is asked (int16 length, then UTF-8)
+ * int32 with kind 2, the number of readers in all parts
+ * int32 with kind 2, the number of readers in the earlier parts
  * for each reader: text topic, text consumer group, int8 whether it is settled
  * </pre>
  */
 public final class ReaderExchange {
     private static final Logger LOG = LoggerFactory.getLogger(ReaderExchange.class);
-    private static final byte VERSION = 1;
+    private static final byte SOME = 1;
+    private static final byte PART_OF_ALL = 2;
+    private static final byte QUESTION = 3;
     private static final int READERS_PER_MESSAGE_MAX = 2_000;
 
     private final NodeTransport transport;
@@ -50,12 +57,12 @@ public final class ReaderExchange {
         announced = new AnnouncedReaders(clock);
     }
 
-    synchronized void add(GroupName group, ReaderSync sync) {
+    synchronized void add(GroupName group, ReaderSync sync, Supplier<List<GroupName>> all) {
         groups.put(group, sync);
         if (channel == null) {
             channel = transport.open("topic-readers", new Listener());
         }
-        sync.connect(announced, readers -> announce(group, readers));
+        sync.connect(announced, new GroupPeers(group, all));
     }
 
     synchronized void remove(GroupName group, ReaderSync sync) {
@@ -66,8 +73,8 @@ public final class ReaderExchange {
         }
     }
 
-    private void announce(GroupName group, List<TopicReader> readers) {
-        announced.add(group, readers);
+    /** Sends to every other node. What does not fit into a send buffer is lost. */
+    private void send(Supplier<List<ByteBuffer>> messages) {
         NodeChannel open = channel;
         if (open == null) {
             return;
@@ -77,52 +84,115 @@ public final class ReaderExchange {
                         .filter(node -> !node.equals(transport.self()) && open.isConnected(node))
                         .toList();
         if (!peers.isEmpty()) {
-            // What does not fit into the send buffer is repeated within a minute.
-            readers.stream()
-                    .gather(Gatherers.windowFixed(READERS_PER_MESSAGE_MAX))
-                    .map(part -> encode(group, part))
-                    .forEach(
-                            message -> peers.forEach(peer -> open.send(peer, message.duplicate())));
+            for (ByteBuffer message : messages.get()) {
+                peers.forEach(peer -> open.send(peer, message.duplicate()));
+            }
         }
     }
 
-    private static ByteBuffer encode(GroupName group, List<TopicReader> readers) {
-        int length = 1 + EntryCodec.textLength(group.value());
-        for (TopicReader reader : readers) {
-            length +=
-                    EntryCodec.textLength(reader.topic())
-                            + EntryCodec.textLength(reader.consumerGroup())
-                            + 1;
+    private void asked(GroupName group) {
+        ReaderSync sync = groups.get(group);
+        if (sync != null) {
+            sync.repeat();
         }
-        ByteBuffer out = ByteBuffer.allocate(length).put(VERSION);
-        EntryCodec.putText(out, group.value());
-        for (TopicReader reader : readers) {
-            EntryCodec.putText(out, reader.topic());
-            EntryCodec.putText(out, reader.consumerGroup());
-            out.put((byte) (reader.isSettled() ? 1 : 0));
+    }
+
+    private static List<ByteBuffer> encode(byte kind, GroupName group, List<TopicReader> readers) {
+        List<ByteBuffer> messages = new ArrayList<>();
+        for (int from = 0; from == 0 || from < readers.size(); from += READERS_PER_MESSAGE_MAX) {
+            List<TopicReader> part =
+                    readers.subList(from, Math.min(readers.size(), from + READERS_PER_MESSAGE_MAX));
+            int length = part.stream().mapToInt(each -> each.subscription().length() + 1).sum();
+            ByteBuffer out =
+                    ByteBuffer.allocate(
+                            1 + EntryCodec.textLength(group.value()) + 2 * Integer.BYTES + length);
+            EntryCodec.putText(out.put(kind), group.value());
+            if (kind == PART_OF_ALL) {
+                out.putInt(readers.size()).putInt(from);
+            }
+            for (TopicReader reader : part) {
+                reader.subscription().encode(out);
+                out.put((byte) (reader.isSettled() ? 1 : 0));
+            }
+            messages.add(out.flip());
         }
-        return out.flip();
+        return messages;
+    }
+
+    private static List<TopicReader> decode(ByteBuffer in) {
+        List<TopicReader> readers = new ArrayList<>();
+        while (in.hasRemaining()) {
+            readers.add(new TopicReader(Subscription.decode(in), in.get() != 0));
+        }
+        return readers;
+    }
+
+    private final class GroupPeers implements Peers {
+        private final GroupName group;
+        private final Supplier<List<GroupName>> all;
+
+        GroupPeers(GroupName group, Supplier<List<GroupName>> all) {
+            this.group = group;
+            this.all = all;
+        }
+
+        @Override
+        public List<GroupName> groups() {
+            return all.get();
+        }
+
+        @Override
+        public void announce(List<TopicReader> readers, boolean isComplete) {
+            boolean isList = isComplete && transport.features().isEnabled(FeatureLevel.V6);
+            if (isList || !readers.isEmpty()) {
+                announced.add(group, readers, isList);
+                send(() -> encode(isList ? PART_OF_ALL : SOME, group, readers));
+            }
+        }
+
+        @Override
+        public void ask(GroupName other) {
+            asked(other);
+            send(() -> encode(QUESTION, other, List.of()));
+        }
     }
 
     private final class Listener implements ChannelListener {
+        /** The parts that have arrived of the list that each node is sending for a group. */
+        private final Map<Origin, List<TopicReader>> lists = new ConcurrentHashMap<>();
+
+        private record Origin(NodeId node, GroupName group) {}
+
         @Override
         public void received(NodeId from, ByteBuffer message) {
             ByteBuffer in = message.duplicate();
             try {
-                if (in.get() != VERSION) {
-                    throw new IllegalArgumentException("unknown version");
+                byte kind = in.get();
+                GroupName group = new GroupName(EntryCodec.text(in));
+                switch (kind) {
+                    case SOME -> announced.add(group, decode(in), false);
+                    case PART_OF_ALL ->
+                            addPart(new Origin(from, group), in.getInt(), in.getInt(), decode(in));
+                    case QUESTION -> asked(group);
+                    default -> throw new IllegalArgumentException("unknown kind " + kind);
                 }
-                GroupName source = new GroupName(EntryCodec.text(in));
-                List<TopicReader> readers = new ArrayList<>();
-                while (in.hasRemaining()) {
-                    readers.add(
-                            new TopicReader(
-                                    EntryCodec.text(in), EntryCodec.text(in), in.get() != 0));
-                }
-                announced.add(source, readers);
             } catch (BufferUnderflowException | IllegalArgumentException | WaystationException e) {
                 LOG.warn(
                         "Ignoring an invalid list of readers from node {}: {}", from, e.toString());
+            }
+        }
+
+        /** A list of which a part was lost adds readers, but withdraws none and is no answer. */
+        private void addPart(Origin origin, int total, int earlier, List<TopicReader> part) {
+            List<TopicReader> previous = lists.remove(origin);
+            List<TopicReader> list =
+                    earlier == 0 || previous == null ? new ArrayList<>() : previous;
+            boolean isUnbroken = list.size() == earlier;
+            list.addAll(part);
+            boolean isComplete = isUnbroken && list.size() == total;
+            announced.add(origin.group, isComplete ? list : part, isComplete);
+            if (isUnbroken && list.size() < total) {
+                lists.put(origin, list);
             }
         }
 
@@ -134,6 +204,7 @@ public final class ReaderExchange {
         @Override
         public void disconnected(NodeId peer) {
             // Its announcements stay valid until they expire.
+            lists.keySet().removeIf(origin -> origin.node.equals(peer));
         }
     }
 }

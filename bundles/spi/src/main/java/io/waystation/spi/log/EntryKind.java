@@ -130,6 +130,9 @@ public final class EntryKind {
     /** How many messages have left topics, and why. Requires feature level 5. */
     public static final int REMOVALS = 47;
 
+    /** The readers that topics have in another broker group. Requires feature level 6. */
+    public static final int READERS = 48;
+
     /** A command for a Raft state machine that keeps its own log, separate from the broker's. */
     public static final int COMMAND = 62;
 

@@ -26,6 +26,15 @@ public final class StateKeys {
 
     public static final byte REMOVAL = 'R';
 
+    /** Prefix of {@link ReadersEntry#answeredTopic}. Key: the other broker group. Value: int32. */
+    public static final byte ANSWERED_TOPIC = 'A';
+
+    /**
+     * Prefix of the readers in other broker groups. Key: that group, then the SHA-256 of the value.
+     * Value: a {@link Subscription}.
+     */
+    public static final byte READER = 'a';
+
     /** Prefix of consumer offsets. Key: group, 0, int64 queue. Value: int64 offset. */
     public static final byte OFFSET = 'o';
 

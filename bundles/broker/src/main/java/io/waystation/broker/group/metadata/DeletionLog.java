@@ -16,9 +16,11 @@ import io.waystation.spi.store.QueueIndex;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /**
  * Writes the {@linkplain Deletion deletions} from which topics and consumer groups are undeleted.
@@ -70,6 +72,7 @@ public final class DeletionLog {
         ConsumerGroupSettings settings = overlay.group(name);
         Map<Long, Long> offsets = new TreeMap<>(deletesOffsets ? view.offsets(name) : Map.of());
         offsets.keySet().removeIf(queue -> !view.isLiveOrUndeletable(queue));
+        addQueuesWithoutOffset(name, offsets);
         // A pull consumer can have offsets without having created its group.
         if (settings != null || !offsets.isEmpty()) {
             keep(
@@ -78,6 +81,20 @@ public final class DeletionLog {
                             settings == null ? ConsumerGroupSettings.defaults(name) : settings,
                             offsets,
                             view.requestModes(name)));
+        }
+    }
+
+    /** A reader also needs the messages of the queues in which it has not committed. */
+    private void addQueuesWithoutOffset(String group, Map<Long, Long> offsets) {
+        List<TopicSettings> topics =
+                offsets.keySet().stream()
+                        .flatMap(queue -> Stream.ofNullable(view.topicOf(queue)))
+                        .distinct()
+                        .toList();
+        for (TopicSettings topic : topics) {
+            for (int id : view.queues().ids(topic)) {
+                offsets.putIfAbsent(topic.queue(id), view.queues().firstUnread(group, topic, id));
+            }
         }
     }
 

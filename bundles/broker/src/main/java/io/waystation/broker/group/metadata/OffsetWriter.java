@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntToLongFunction;
 import java.util.stream.IntStream;
 
 /**
@@ -36,6 +37,7 @@ public final class OffsetWriter implements OffsetCommands {
     private final BatchPipeline pipeline;
     private final BatchedOffsets batched;
     private final StateLimits limits;
+    private final Newcomers newcomers;
     private final SerialExecutor executor;
     private final CommandDispatcher dispatcher;
 
@@ -52,14 +54,20 @@ public final class OffsetWriter implements OffsetCommands {
             BatchPipeline pipeline,
             BatchedOffsets batched,
             StateLimits limits,
+            Newcomers newcomers,
             SerialExecutor executor,
             CommandDispatcher dispatcher) {
         this.overlay = overlay;
         this.pipeline = pipeline;
         this.batched = batched;
         this.limits = limits;
+        this.newcomers = newcomers;
         this.executor = executor;
         this.dispatcher = dispatcher;
+    }
+
+    public Newcomers newcomers() {
+        return newcomers;
     }
 
     @Override
@@ -81,7 +89,7 @@ public final class OffsetWriter implements OffsetCommands {
         boolean resetsPop = false;
         for (int i = 0; i < queues.length; i++) {
             resetsPop |= overlay.popNext(new QueueKey(group, queues[i])) != null;
-            isChanged |= putIfChanged(group, queues[i], offsets[i]);
+            isChanged |= commit(group, queues[i], offsets[i]);
         }
         if (isChanged) {
             pipeline.complete(completion);
@@ -122,7 +130,7 @@ public final class OffsetWriter implements OffsetCommands {
         asyncOffsets.forEach(
                 (key, offset) -> {
                     if (asyncOffsets.remove(key, offset) && checkLimit(key) == null) {
-                        putIfChanged(key.group(), key.queue(), offset);
+                        commit(key.group(), key.queue(), offset);
                     }
                 });
     }
@@ -137,10 +145,7 @@ public final class OffsetWriter implements OffsetCommands {
         flushAsyncOffsets();
         Set<String> groups = overlay.consumerGroups(topic);
         groups.addAll(batched.groups());
-        groups.removeIf(
-                group ->
-                        IntStream.range(0, TopicSettings.QUEUES_MAX)
-                                .noneMatch(id -> hasOffset(group, topic.queue(id))));
+        groups.removeIf(group -> !isReader(group, topic));
         int end = Math.max(topic.readQueues(), readQueues);
         for (String group : groups) {
             for (int id = Math.min(topic.readQueues(), readQueues); id < end; id++) {
@@ -153,25 +158,64 @@ public final class OffsetWriter implements OffsetCommands {
     }
 
     /**
-     * Makes a consumer group a reader of a topic from its first messages, unless it already has an
-     * offset in the topic.
+     * Makes a consumer group a reader of a topic, unless it is one already.
      *
+     * @param startOf returns the offset for a queue id
      * @return whether offsets were written
      */
-    public boolean startAtFirst(String group, TopicSettings topic) {
-        flushAsyncOffsets();
-        if (!topic.equals(overlay.topic(topic.name()))
-                || IntStream.range(0, topic.queues())
-                        .anyMatch(id -> hasOffset(group, topic.queue(id)))
-                || limits.checkNewOffset() != null) {
+    public boolean start(String group, TopicSettings topic, IntToLongFunction startOf) {
+        if (!mayStart(group, topic)) {
             return false;
         }
         for (int id = 0; id < topic.readQueues(); id++) {
-            putIfChanged(group, topic.queue(id), overlay.minOffset(topic.queue(id)));
+            putIfChanged(group, topic.queue(id), startOf.applyAsLong(id));
         }
         // Offsets are written at the end of a batch, and would discard a later POP delivery in it.
         pipeline.seal();
         return true;
+    }
+
+    /** Like {@link #start}, with the starts that the group has {@linkplain Newcomers chosen}. */
+    public boolean startAsChosen(String group, TopicSettings topic) {
+        return mayStart(group, topic) && putChosenStarts(group, topic.queue(0));
+    }
+
+    /** Writes the starts that a consumer group has chosen, if it is a reader of the topic. */
+    public void recordStarts(String group, TopicSettings topic) {
+        flushAsyncOffsets();
+        if (isReader(group, topic)) {
+            putChosenStarts(group, topic.queue(0));
+        }
+    }
+
+    private boolean mayStart(String group, TopicSettings topic) {
+        flushAsyncOffsets();
+        TopicSettings current = overlay.topic(topic.name());
+        return current != null
+                && current.number() == topic.number()
+                && !isReader(group, topic)
+                && limits.checkNewOffset() == null;
+    }
+
+    /** A group's first commit in a topic also records where it has started in the other queues. */
+    private boolean commit(String group, long queue, long offset) {
+        boolean isChanged = putIfChanged(group, queue, offset);
+        return putChosenStarts(group, queue) || isChanged;
+    }
+
+    private boolean putChosenStarts(String group, long queueOfTopic) {
+        boolean isChanged = false;
+        for (Map.Entry<Long, Long> start : newcomers.take(group, queueOfTopic).entrySet()) {
+            if (!hasOffset(group, start.getKey()) && limits.checkNewOffset() == null) {
+                isChanged |= putIfChanged(group, start.getKey(), start.getValue());
+            }
+        }
+        return isChanged;
+    }
+
+    private boolean isReader(String group, TopicSettings topic) {
+        return IntStream.range(0, TopicSettings.QUEUES_MAX)
+                .anyMatch(id -> hasOffset(group, topic.queue(id)));
     }
 
     /** Returns whether a consumer group has an offset in a queue, including uncommitted changes. */

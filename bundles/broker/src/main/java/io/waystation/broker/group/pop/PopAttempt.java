@@ -62,14 +62,6 @@ final class PopAttempt {
             return new Range(source, groupOffset, from, to, List.of(), false);
         }
 
-        /**
-         * Returns an empty offset range. Its only purpose is to record the start offset of a
-         * consumer group that has not read the queue before.
-         */
-        static Range empty(Source source, long from) {
-            return ofNewMessages(source, null, from, from);
-        }
-
         static Range ofRedeliveries(
                 Source source,
                 @Nullable Long groupOffset,

@@ -8,6 +8,7 @@ import io.waystation.broker.group.format.QueueKey;
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.pop.PopAttempt.Range;
 import io.waystation.broker.group.pop.PopAttempt.Source;
+import io.waystation.broker.group.readers.StartOffsets;
 import io.waystation.broker.group.state.GroupState;
 import io.waystation.broker.group.state.Overlay;
 import io.waystation.broker.group.state.PopQueue;
@@ -49,6 +50,7 @@ final class PopRanges {
     private final GroupStore store;
     private final Overlay overlay;
     private final RandomGenerator random;
+    private final StartOffsets starts;
     private final Consumer<PopExpired> expired;
 
     /**
@@ -57,17 +59,25 @@ final class PopRanges {
      */
     private final Map<QueueKey, String> attemptIds = new HashMap<>();
 
-    PopRanges(
-            GroupState state,
-            GroupStore store,
-            Overlay overlay,
-            RandomGenerator random,
-            Consumer<PopExpired> expired) {
+    PopRanges(GroupState state, GroupStore store, Overlay overlay, PopReader.Context context) {
         this.state = state;
         this.store = store;
         this.overlay = overlay;
-        this.random = random;
-        this.expired = expired;
+        this.random = context.random();
+        this.starts = context.starts();
+        this.expired = context.expired();
+    }
+
+    /**
+     * Records the start of a new consumer group in all queues at once. From then on it is a reader,
+     * which reads a queue without an offset from its first message.
+     */
+    void start(PopCommand.Parameters parameters, TopicSettings topic) {
+        if (!parameters.isFromFirst()
+                && groupOffset(new QueueKey(parameters.group(), topic.queue(0))) == null) {
+            starts.startAtEnd(
+                    parameters.group(), topic, queue -> YoungQueues.isYoung(queue, store.status()));
+        }
     }
 
     /** Returns the queues of a request, including those of its retry topics, in reading order. */
@@ -116,9 +126,6 @@ final class PopRanges {
         QueueIndex queue = store.queue(source.key().queue());
         long next = queue.nextOffset();
         Long groupOffset = groupOffset(source.key());
-        if (groupOffset == null && !startsAtFirstMessage(attempt, source, queue)) {
-            return Range.empty(source, next);
-        }
         long from = Math.max(groupOffset == null ? 0 : groupOffset, queue.minOffset());
         if (attempt.poll().command().parameters().isOrdered()) {
             PopQueue popQueue = state.pops().find(source.key());
@@ -186,16 +193,6 @@ final class PopRanges {
     private @Nullable Long groupOffset(QueueKey key) {
         Long next = overlay.popNext(key);
         return next == null ? overlay.offset(key) : next;
-    }
-
-    private boolean startsAtFirstMessage(PopAttempt attempt, Source source, QueueIndex queue) {
-        if (source.isRetry() || attempt.poll().command().parameters().isFromFirst()) {
-            return true;
-        }
-        // Return false for an empty queue, so that the caller records the queue's current end as
-        // the start offset. Otherwise the group could miss the first messages, if they are too far
-        // behind the log end by its next request (see YoungQueues).
-        return queue.minOffset() < queue.nextOffset() && YoungQueues.isYoung(queue, store.status());
     }
 
     private boolean isAtLimit(QueueKey key) {

@@ -8,6 +8,7 @@ import io.waystation.broker.group.format.QueueKey;
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.pop.PopAttempt.Range;
 import io.waystation.broker.group.pop.PopAttempt.Source;
+import io.waystation.broker.group.readers.StartOffsets;
 import io.waystation.broker.group.state.GroupState;
 import io.waystation.broker.group.state.Overlay;
 import io.waystation.spi.env.NodeClock;
@@ -69,7 +70,7 @@ public final class PopReader {
         this.dispatcher = context.dispatcher;
         this.writeAcknowledgements = writeAcknowledgements;
         this.polls = new PopLongPolls(clock);
-        this.ranges = new PopRanges(state, store, overlay, context.random, context.expired);
+        this.ranges = new PopRanges(state, store, overlay, context);
         this.deliveries = new PopDeliveryWriter(overlay, pipeline, clock, ranges, holders);
     }
 
@@ -85,6 +86,7 @@ public final class PopReader {
             NodeClock clock,
             RandomGenerator random,
             CommandDispatcher dispatcher,
+            StartOffsets starts,
             Consumer<PopExpired> expired,
             BooleanSupplier isEverySiteAtLevel4) {}
 
@@ -180,6 +182,7 @@ public final class PopReader {
         } else if (pipeline.isFull()) {
             command.refused(busy("too many uncommitted writes"));
         } else {
+            ranges.start(command.parameters(), topic);
             PopAttempt attempt =
                     new PopAttempt(
                             poll, clock.monotonicNs(), ranges.sources(command.parameters(), topic));

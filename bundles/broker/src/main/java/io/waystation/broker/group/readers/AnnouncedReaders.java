@@ -1,17 +1,17 @@
 package io.waystation.broker.group.readers;
 
+import io.waystation.broker.group.format.Subscription;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.env.NodeClock;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The readers that the masters of the cluster have announced to one node. An announcement is never
- * withdrawn; it expires unless it is repeated. Thread-safe.
+ * The readers that the masters of the cluster have recently announced to one node. An announcement
+ * expires unless it is repeated; the {@link ReaderLog} keeps what must last. Thread-safe.
  */
 public final class AnnouncedReaders {
     /** How often a master repeats all its readers. */
@@ -20,52 +20,91 @@ public final class AnnouncedReaders {
     /** How long an announcement is valid, which allows for one lost repetition. */
     static final long VALID_NS = 5 * REPEAT_NS / 2;
 
-    private record Key(GroupName source, String topic, String consumerGroup) {}
+    private final Map<GroupName, Source> sources = new HashMap<>();
+    private final NodeClock clock;
+    private long revision;
+    private long prunedNs;
 
     private record Announcement(TopicReader reader, long receivedNs) {}
 
-    private final Map<Key, Announcement> announcements = new ConcurrentHashMap<>();
-    private final AtomicLong revision = new AtomicLong();
-    private final NodeClock clock;
-    private volatile long prunedNs;
+    /**
+     * The valid announcements of one broker group.
+     *
+     * @param listRevision the revision of the complete list that they include, or 0 if there is
+     *     none
+     */
+    record News(List<TopicReader> readers, long listRevision) {}
+
+    /** The revisions of a broker group's latest announcement and complete list; 0 for none. */
+    record Revisions(long any, long list) {}
+
+    private static final class Source {
+        final Map<Subscription, Announcement> announcements = new HashMap<>();
+        long revision;
+        long listRevision;
+        long listNs;
+    }
 
     public AnnouncedReaders(NodeClock clock) {
         this.clock = clock;
         prunedNs = clock.monotonicNs();
     }
 
-    /** Adds or renews readers of a broker group. */
-    public void add(GroupName source, List<TopicReader> readers) {
+    /**
+     * Adds or renews readers of a broker group.
+     *
+     * @param isComplete whether they replace all its earlier ones
+     */
+    public synchronized void add(GroupName group, List<TopicReader> readers, boolean isComplete) {
         long nowNs = clock.monotonicNs();
-        for (TopicReader reader : readers) {
-            announcements.put(
-                    new Key(source, reader.topic(), reader.consumerGroup()),
-                    new Announcement(reader, nowNs));
+        Source source = sources.computeIfAbsent(group, _ -> new Source());
+        source.revision = ++revision;
+        if (isComplete) {
+            source.announcements.clear();
+            source.listRevision = revision;
+            source.listNs = nowNs;
         }
-        revision.incrementAndGet();
-        if (nowNs - prunedNs > VALID_NS) {
+        for (TopicReader reader : readers) {
+            source.announcements.put(reader.subscription(), new Announcement(reader, nowNs));
+        }
+        if (!isValid(prunedNs, nowNs)) {
             prunedNs = nowNs;
-            announcements.values().removeIf(each -> !isValid(each, nowNs));
+            for (Source each : sources.values()) {
+                each.announcements.values().removeIf(old -> !isValid(old.receivedNs, nowNs));
+            }
         }
     }
 
-    /** Returns a number that changes with every announcement. */
-    long revision() {
-        return revision.get();
+    /** Returns a number that grows with every announcement. */
+    synchronized long revision() {
+        return revision;
+    }
+
+    synchronized Revisions revisionsOf(GroupName group) {
+        Source source = sources.getOrDefault(group, new Source());
+        return new Revisions(source.revision, source.listRevision);
+    }
+
+    synchronized News of(GroupName group) {
+        Source source = sources.getOrDefault(group, new Source());
+        long nowNs = clock.monotonicNs();
+        return new News(
+                source.announcements.values().stream()
+                        .filter(each -> isValid(each.receivedNs, nowNs))
+                        .map(Announcement::reader)
+                        .toList(),
+                isValid(source.listNs, nowNs) ? source.listRevision : 0);
     }
 
     /** Returns the readers of all broker groups but one. */
-    List<TopicReader> outside(GroupName group) {
-        long nowNs = clock.monotonicNs();
-        return announcements.entrySet().stream()
-                .filter(each -> !each.getKey().source.equals(group))
-                .map(Map.Entry::getValue)
-                .filter(each -> isValid(each, nowNs))
-                .map(Announcement::reader)
+    synchronized List<TopicReader> outside(GroupName group) {
+        return sources.keySet().stream()
+                .filter(source -> !source.equals(group))
+                .flatMap(source -> of(source).readers.stream())
                 .toList();
     }
 
-    private static boolean isValid(Announcement announcement, long nowNs) {
-        return nowNs - announcement.receivedNs < VALID_NS;
+    private static boolean isValid(long receivedNs, long nowNs) {
+        return nowNs - receivedNs < VALID_NS;
     }
 }

@@ -1,13 +1,17 @@
 package io.waystation.broker.group.readers;
 
 import io.waystation.broker.group.format.Names;
+import io.waystation.broker.group.format.Subscription;
 import io.waystation.broker.group.format.TopicSettings;
+import io.waystation.broker.group.metadata.Newcomers;
 import io.waystation.broker.group.state.GroupState;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -16,45 +20,63 @@ import java.util.concurrent.TimeUnit;
  */
 final class OwnReaders {
     /** A consumer that starts commits in every broker group within this time. */
-    static final long SETTLING_NS = TimeUnit.MINUTES.toNanos(1);
+    static final long SETTLING_NS = Newcomers.CHOOSING_NS;
 
     /** Limits the scans while many consumer groups start. */
     private static final long SCAN_PAUSE_NS = TimeUnit.SECONDS.toNanos(2);
 
-    private record Subscription(String topic, String consumerGroup) {}
+    /** A repetition on request waits one more pause for each this many readers. */
+    private static final int READERS_PER_PAUSE = 10_000;
+
+    /** The readers to announce, and whether there are no others. */
+    record Due(List<TopicReader> readers, boolean isComplete) {
+        static final Due NONE = new Due(List.of(), false);
+    }
 
     private final GroupState state;
-    private final long startNs;
     private Map<Subscription, Long> settlesAtNs = Map.of();
     private int scannedOffsets = -1;
     private long scannedNs;
     private long repeatNs;
+    private long earliestRepeatNs;
+    private int scannedTopics;
 
     /** When the next reader settles, or the next repetition if that is earlier. */
     private long settleNs;
 
     OwnReaders(GroupState state, long nowNs) {
         this.state = state;
-        startNs = nowNs;
+        earliestRepeatNs = nowNs;
         repeatNs = nowNs;
         settleNs = nowNs;
     }
 
-    /** Makes the next poll return all readers. */
+    /** Makes a poll return all readers as soon as the last repetition allows. */
     void repeat() {
-        repeatNs = startNs;
+        repeatNs = earliestRepeatNs;
     }
 
     /**
-     * Returns the readers that are new or have just settled, or all of them if a repetition is due.
+     * Returns the readers that are new or have just settled, or all of them if a repetition is due
+     * or one has left.
      */
-    List<TopicReader> poll(long nowNs) {
+    Due poll(long nowNs) {
         boolean isRepetition = nowNs - repeatNs >= 0;
-        boolean hasChanged = state.offsetCount() != scannedOffsets || nowNs - settleNs >= 0;
+        boolean hasChanged =
+                state.offsetCount() != scannedOffsets
+                        || state.topics().size() != scannedTopics
+                        || nowNs - settleNs >= 0;
         if (!isRepetition && (!hasChanged || nowNs - scannedNs < SCAN_PAUSE_NS)) {
-            return List.of();
+            return Due.NONE;
         }
+        Set<Subscription> all = subscriptions();
+        return scan(all, isRepetition || !all.containsAll(settlesAtNs.keySet()), nowNs);
+    }
+
+    private Due scan(Set<Subscription> all, boolean isRepetition, long nowNs) {
         if (isRepetition) {
+            long pauseNs = SCAN_PAUSE_NS * (1 + all.size() / READERS_PER_PAUSE);
+            earliestRepeatNs = nowNs + Math.min(pauseNs, AnnouncedReaders.REPEAT_NS);
             repeatNs = nowNs + AnnouncedReaders.REPEAT_NS;
         }
         settleNs = repeatNs;
@@ -62,14 +84,14 @@ final class OwnReaders {
         long firstSeenNs = scannedOffsets < 0 ? nowNs - SETTLING_NS : nowNs;
         Map<Subscription, Long> next = new HashMap<>();
         List<TopicReader> due = new ArrayList<>();
-        for (Subscription each : subscriptions()) {
+        for (Subscription each : all) {
             long settlesNs = settlesAtNs.getOrDefault(each, firstSeenNs + SETTLING_NS);
             next.put(each, settlesNs);
             boolean isSettled = nowNs - settlesNs >= 0;
             if (isRepetition
                     || !settlesAtNs.containsKey(each)
                     || (isSettled && scannedNs - settlesNs < 0)) {
-                due.add(new TopicReader(each.topic, each.consumerGroup, isSettled));
+                due.add(new TopicReader(each, isSettled));
             }
             if (!isSettled && settlesNs - settleNs < 0) {
                 settleNs = settlesNs;
@@ -78,12 +100,13 @@ final class OwnReaders {
         settlesAtNs = next;
         scannedOffsets = state.offsetCount();
         scannedNs = nowNs;
-        return due;
+        scannedTopics = state.topics().size();
+        return new Due(due, isRepetition);
     }
 
     /** A retry topic is left out, because its only reader is known from its name. */
-    private List<Subscription> subscriptions() {
-        List<Subscription> all = new ArrayList<>();
+    private Set<Subscription> subscriptions() {
+        Set<Subscription> all = new LinkedHashSet<>();
         state.consumerGroupsByTopic()
                 .forEach(
                         (number, groups) -> {

@@ -1,10 +1,13 @@
 package io.waystation.broker.group.readers;
 
+import io.waystation.broker.group.alarm.GroupAlarms;
+import io.waystation.broker.group.batch.BatchPipeline;
 import io.waystation.broker.group.command.CommandDispatcher;
 import io.waystation.broker.group.command.Refusal;
 import io.waystation.broker.group.feature.GroupFeature;
 import io.waystation.broker.group.format.Deletion;
 import io.waystation.broker.group.format.Names;
+import io.waystation.broker.group.format.Subscription;
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.metadata.OffsetWriter;
 import io.waystation.broker.group.metadata.StateLimits;
@@ -16,18 +19,18 @@ import io.waystation.spi.env.NodeClock;
 import org.jspecify.annotations.Nullable;
 
 import java.util.HashSet;
-import java.util.List;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
- * Announces this broker group's readers, and gives the readers of other broker groups an offset at
- * the first message of each queue here. From then on they are ordinary readers for retention, lag
- * and alarms, also after a failover. Confined to the group's executor, except where noted.
+ * Announces this broker group's readers, stores those of the other broker groups, and gives these
+ * an offset at the first message of each queue here. From then on they are ordinary readers for
+ * retention, lag and alarms, also after a failover. Confined to the group's executor, except where
+ * noted.
  */
 public final class ReaderSync implements GroupFeature {
     /** An announcement from before a deletion has expired after this time. */
@@ -41,9 +44,12 @@ public final class ReaderSync implements GroupFeature {
     private final Parts parts;
     private final NodeClock clock;
     private final CommandDispatcher dispatcher;
+    private final AwaitedGroups awaited;
     private volatile @Nullable Link link;
     private volatile boolean isRepetitionRequested;
     private @Nullable OwnReaders own;
+    private @Nullable ReaderLog log;
+    private int lastTopicAtStart;
     private @Nullable Progress adopted;
 
     /**
@@ -51,35 +57,44 @@ public final class ReaderSync implements GroupFeature {
      *
      * @param recordsDeletions returns whether deletions are recorded, without which an outdated
      *     announcement could not be recognized
+     * @param storesReaders returns whether both sites can read a {@code READERS} entry
      */
     public record Parts(
             GroupState state,
             GroupView view,
             OffsetWriter offsets,
-            BooleanSupplier recordsDeletions) {}
+            BatchPipeline pipeline,
+            GroupAlarms alarms,
+            BooleanSupplier recordsDeletions,
+            BooleanSupplier storesReaders) {}
 
-    private record Link(AnnouncedReaders announced, Consumer<List<TopicReader>> announcer) {}
+    private record Link(AnnouncedReaders announced, Peers peers) {}
 
-    /** The announcements and the topics for which nothing is left to do. */
-    private record Progress(long revision, long settingsVersion) {}
+    /**
+     * The announcements and the topics for which nothing is left to do. A silent group repeats
+     * nothing, so its readers are also examined again in each period.
+     */
+    private record Progress(long revision, long settingsVersion, long period) {}
 
     public ReaderSync(GroupName group, Parts parts, NodeClock clock, CommandDispatcher dispatcher) {
         this.group = group;
         this.parts = parts;
         this.clock = clock;
         this.dispatcher = dispatcher;
+        awaited = new AwaitedGroups(parts.state, parts.alarms);
     }
 
-    /**
-     * Connects this group to the others. Thread-safe.
-     *
-     * @param announcer passes readers to every node's announcements; it must not block
-     */
-    public void connect(AnnouncedReaders announced, Consumer<List<TopicReader>> announcer) {
-        link = new Link(announced, announcer);
+    /** Connects this group to the others. Call it once. Thread-safe. */
+    public void connect(AnnouncedReaders announced, Peers peers) {
+        link = new Link(announced, peers);
     }
 
-    /** Announces all readers at the next tick, for a node that has just connected. Thread-safe. */
+    /** Returns whether a topic waits for the readers of a silent broker group. Thread-safe. */
+    boolean awaitsSilentGroup(TopicSettings topic) {
+        return awaited.isSilent(topic);
+    }
+
+    /** Announces all readers soon, for a node that has asked or just connected. Thread-safe. */
     public void repeat() {
         isRepetitionRequested = true;
     }
@@ -87,12 +102,15 @@ public final class ReaderSync implements GroupFeature {
     @Override
     public void start() {
         own = new OwnReaders(parts.state, clock.monotonicNs());
+        log = null;
+        lastTopicAtStart = parts.state.lastTopicNumber();
         adopted = null;
     }
 
     @Override
     public void stop(Refusal refusal) {
         own = null;
+        awaited.clear();
     }
 
     @Override
@@ -105,22 +123,54 @@ public final class ReaderSync implements GroupFeature {
             isRepetitionRequested = false;
             own.repeat();
         }
-        List<TopicReader> due = own.poll(clock.monotonicNs());
-        if (!due.isEmpty()) {
-            current.announcer.accept(due);
+        long nowNs = clock.monotonicNs();
+        OwnReaders.Due due = own.poll(nowNs);
+        if (due.isComplete() || !due.readers().isEmpty()) {
+            current.peers.announce(due.readers(), due.isComplete());
         }
-        Progress now = new Progress(current.announced.revision(), parts.view.settingsVersion());
+        adoptIfChanged(current, nowNs);
+        dispatcher.run(() -> store(current), _ -> {});
+        awaited.update(current.peers, nowNs);
+    }
+
+    private void store(Link current) {
+        Set<GroupName> others = new HashSet<>(current.peers.groups());
+        if (others.remove(group) && parts.storesReaders.getAsBoolean()) {
+            if (log == null) {
+                log =
+                        new ReaderLog(
+                                parts.state, parts.pipeline, current.announced, lastTopicAtStart);
+            }
+            log.update(others);
+        }
+    }
+
+    private void adoptIfChanged(Link current, long nowNs) {
+        Progress now =
+                new Progress(
+                        current.announced.revision(),
+                        parts.view.settingsVersion(),
+                        nowNs / AnnouncedReaders.REPEAT_NS);
         if (StateLimits.isAtOffsetLimit(parts.state)) {
             // Retention keeps everything meanwhile, and runs after this feature once there is room.
             adopted = null;
         } else if (!now.equals(adopted)) {
-            dispatcher.run(
-                    () -> adopted = adopt(current.announced.outside(group)) ? now : null, _ -> {});
+            dispatcher.run(() -> adopted = adopt(readers(current)) ? now : null, _ -> {});
         }
     }
 
+    /** Returns whether each known reader is settled. One that is only in the log is. */
+    private Map<Subscription, Boolean> readers(Link current) {
+        Map<Subscription, Boolean> readers = new LinkedHashMap<>();
+        for (TopicReader each : current.announced.outside(group)) {
+            readers.merge(each.subscription(), each.isSettled(), Boolean::logicalOr);
+        }
+        parts.state.readers().all().forEach(each -> readers.putIfAbsent(each, true));
+        return readers;
+    }
+
     /** Returns whether all readers were examined. */
-    private boolean adopt(List<TopicReader> readers) {
+    private boolean adopt(Map<Subscription, Boolean> readers) {
         if (readers.isEmpty()) {
             return true;
         }
@@ -128,22 +178,30 @@ public final class ReaderSync implements GroupFeature {
         Set<String> deletedTopics = recentlyDeleted(Deletion.OfTopic.class);
         Set<String> deletedGroups = recentlyDeleted(Deletion.OfGroup.class);
         int added = 0;
-        for (TopicReader reader : readers) {
+        for (Map.Entry<Subscription, Boolean> each : readers.entrySet()) {
+            Subscription reader = each.getKey();
             TopicSettings topic = parts.state.topic(reader.topic());
             if (topic != null
                     && !known.getOrDefault(topic.number(), Set.of())
                             .contains(reader.consumerGroup())
                     && !deletedTopics.contains(reader.topic())
                     && !deletedGroups.contains(reader.consumerGroup())
-                    && Names.isLegalGroup(reader.consumerGroup())
-                    && (reader.isSettled() || hasNoHistory(topic))) {
-                added += parts.offsets.startAtFirst(reader.consumerGroup(), topic) ? 1 : 0;
+                    && Names.isLegalGroup(reader.consumerGroup())) {
+                added += adopt(reader.consumerGroup(), topic, each.getValue()) ? 1 : 0;
             }
             if (added >= READERS_PER_TICK_MAX) {
                 return false;
             }
         }
         return true;
+    }
+
+    /** Returns whether offsets were written. */
+    private boolean adopt(String reader, TopicSettings topic, boolean isSettled) {
+        return parts.offsets.startAsChosen(reader, topic)
+                || ((isSettled || hasNoHistory(topic))
+                        && parts.offsets.start(
+                                reader, topic, id -> parts.view.queue(topic, id).minOffset()));
     }
 
     private Set<String> recentlyDeleted(Class<? extends Deletion.Subject> kind) {

@@ -4,6 +4,7 @@ import static io.waystation.broker.group.retention.RetentionLimits.NO_TRIM;
 
 import io.waystation.broker.group.format.Deletion;
 import io.waystation.broker.group.format.Names;
+import io.waystation.broker.group.format.Subscription;
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.retention.Cutoffs.Cutoff;
 import io.waystation.broker.group.settings.PolicySettings;
@@ -65,7 +66,10 @@ final class PolicyCutoffs {
                             }
                         });
         long ofGroup = Math.max(pass.groupByAge, pass.groupBySize);
-        addRetryTopics(ofGroup, byTopic);
+        Map<Integer, Long> retries = retriesOfOwnTopics(ofGroup, byTopic);
+        addRetriesOfOtherTopics(pass, policies, ofGroup, retries);
+        retries.forEach(
+                (topic, position) -> byTopic.putIfAbsent(topic, new Cutoff(position, ofGroup)));
         return new Cutoffs(Cutoff.before(ofGroup), byTopic, promised(pass, policies));
     }
 
@@ -93,11 +97,12 @@ final class PolicyCutoffs {
     }
 
     /**
-     * Keeps a consumer group's unread retries for as long as any topic from which they may come.
+     * Returns the positions that keep a consumer group's unread retries for as long as any topic
+     * from which they may come, by the number of the retry topic.
      */
-    private void addRetryTopics(long ofGroup, Map<Integer, Cutoff> byTopic) {
+    private Map<Integer, Long> retriesOfOwnTopics(long ofGroup, Map<Integer, Cutoff> byTopic) {
         List<TopicSettings> keptLonger =
-                view.topics().stream()
+                state.topicsWithUndeletable()
                         .filter(topic -> !Names.isDeadLetter(topic.name()))
                         .filter(
                                 topic ->
@@ -111,16 +116,36 @@ final class PolicyCutoffs {
         for (TopicSettings topic : keptLonger) {
             long position = Objects.requireNonNull(byTopic.get(topic.number())).readOrNot();
             for (String group : readers.getOrDefault(topic.number(), Set.of())) {
-                Stream.of(
-                                Names.retryTopic(group),
-                                Names.popRetryTopic(group, topic.name()),
-                                Names.popRetryTopicV2(group, topic.name()))
-                        .flatMap(name -> Stream.ofNullable(view.topic(name)))
+                retryTopics(new Subscription(topic.name(), group))
                         .forEach(retry -> retries.merge(retry.number(), position, Math::min));
             }
         }
-        retries.forEach(
-                (topic, position) -> byTopic.putIfAbsent(topic, new Cutoff(position, ofGroup)));
+        return retries;
+    }
+
+    /** A topic that has moved to another broker group leaves its retries behind. */
+    private void addRetriesOfOtherTopics(
+            Pass pass, PolicySettings policies, long ofGroup, Map<Integer, Long> retries) {
+        List<Subscription> elsewhere =
+                state.readers().all().filter(each -> view.topic(each.topic()) == null).toList();
+        for (Subscription reader : elsewhere) {
+            for (TopicSettings retry : retryTopics(reader)) {
+                long position = pass.withoutMessages(policies.retentionOf(reader.topic()));
+                if (position < ofGroup && !Names.isDeadLetter(reader.topic())) {
+                    retries.merge(retry.number(), position, Math::min);
+                }
+            }
+        }
+    }
+
+    private List<TopicSettings> retryTopics(Subscription reader) {
+        String group = reader.consumerGroup();
+        return Stream.of(
+                        Names.retryTopic(group),
+                        Names.popRetryTopic(group, reader.topic()),
+                        Names.popRetryTopicV2(group, reader.topic()))
+                .flatMap(name -> Stream.ofNullable(view.topic(name)))
+                .toList();
     }
 
     /** Returns whether the size of a topic is known. */
@@ -194,6 +219,14 @@ final class PolicyCutoffs {
                 consumed = Math.min(consumed, Math.min(deletion.heldPosition(), deletion.id()));
             }
             return new Cutoff(readOrNot, consumed);
+        }
+
+        /** Returns how far a topic that has no messages here would lose unread ones. */
+        long withoutMessages(TopicRetention retention) {
+            long bySize = retention.followsGroupSize() ? groupBySize : NO_TRIM;
+            return retention.isConfirmed()
+                    ? Math.max(byAge(retention, List.of()), bySize)
+                    : NO_TRIM;
         }
 
         private long byAge(TopicRetention retention, List<Deletion> deletions) {

@@ -17,7 +17,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,9 +29,10 @@ import java.util.stream.IntStream;
 
 /**
  * Finds unread messages from the applied consumer offsets and the queue indexes, without reading
- * messages. A consumer group reads a topic if it has an offset in any of the topic's queues; a
- * topic without such a group is entirely unread. So is every topic while new offsets are refused,
- * because it may have a reader that could not be recorded. Used on the group's executor.
+ * messages. A consumer group reads a topic if it has an offset in any of the topic's queues, here
+ * or in another broker group; a topic without such a group is entirely unread. So is a topic that
+ * may have an unknown reader, because it waits for another broker group or new offsets are refused.
+ * Used on the group's executor.
  */
 final class UnreadScanner {
     private static final Logger LOG = LoggerFactory.getLogger(UnreadScanner.class);
@@ -66,6 +66,7 @@ final class UnreadScanner {
      * The consumer groups of each topic, which are collected on first use. Valid during one task.
      */
     final class Readers {
+        private final Map<Integer, Set<String>> groupsByTopic = new HashMap<>();
         private @Nullable Map<Integer, Set<String>> byTopic;
 
         /** Returns the offset before which all readers have consumed a queue. */
@@ -84,21 +85,24 @@ final class UnreadScanner {
         }
 
         private Set<String> of(TopicSettings topic) {
+            return groupsByTopic.computeIfAbsent(topic.number(), _ -> collect(topic));
+        }
+
+        private Set<String> collect(TopicSettings topic) {
             if (byTopic == null) {
                 byTopic = state.consumerGroupsByTopic();
             }
             // The trace topic needs no consumer group, because its records are only queried by key.
             boolean needsNoGroup =
                     topic.name().equals(Names.TRACE_TOPIC) || isTrackedByHold.test(topic.name());
-            Set<String> known =
-                    byTopic.getOrDefault(
-                            topic.number(), needsNoGroup ? Set.of() : Set.of(NO_GROUP));
-            if (!StateLimits.isAtOffsetLimit(state)) {
-                return known;
+            Set<String> groups = state.readers().ofTopic(topic.name());
+            groups.addAll(byTopic.getOrDefault(topic.number(), Set.of()));
+            if ((groups.isEmpty() && !needsNoGroup)
+                    || StateLimits.isAtOffsetLimit(state)
+                    || !state.readers().awaitedBy(topic).isEmpty()) {
+                groups.add(NO_GROUP);
             }
-            Set<String> withRefused = new HashSet<>(known);
-            withRefused.add(NO_GROUP);
-            return withRefused;
+            return groups;
         }
     }
 

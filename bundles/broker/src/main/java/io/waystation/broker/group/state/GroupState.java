@@ -56,6 +56,7 @@ public final class GroupState {
                     EntryKind.RETENTION,
                     EntryKind.RECLAIM,
                     EntryKind.REMOVALS,
+                    EntryKind.READERS,
                     EntryKind.REDELIVERY,
                     EntryKind.DEAD_LETTER_MARKS,
                     EntryKind.DATA_SETTINGS,
@@ -68,6 +69,7 @@ public final class GroupState {
     private final Map<QueueKey, String> locks = new ConcurrentHashMap<>();
     private final PopState pops = new PopState(this::putOffset);
     private final DeletionState deletions = new DeletionState();
+    private final ReaderState readers = new ReaderState();
     private final List<TopicSettings> topicsChanged = new ArrayList<>();
     private final List<TopicSettings> topicsDeleted = new ArrayList<>();
     private final PendingState pending;
@@ -117,6 +119,7 @@ public final class GroupState {
                                 new String(value, StandardCharsets.UTF_8)));
         pops.load(table);
         deletions.load(table);
+        readers.load(table);
         byte[] number = table.get(StateKeys.LAST_TOPIC_NUMBER);
         lastTopicNumber = number == null ? 0 : (int) StateKeys.number(number, 0);
         dataSettings = table.get(StateKeys.DATA_SETTINGS);
@@ -199,6 +202,10 @@ public final class GroupState {
 
     public DeletionState deletions() {
         return deletions;
+    }
+
+    public ReaderState readers() {
+        return readers;
     }
 
     public PopState pops() {
@@ -299,6 +306,7 @@ public final class GroupState {
                     pending.apply(entry, changes);
             case EntryKind.JMS_STATE -> JmsEntries.apply(entry.body(), changes);
             case EntryKind.REMOVALS -> Removal.apply(entry.body(), changes);
+            case EntryKind.READERS -> readers.apply(entry.body(), changes);
             case EntryKind.TRIM -> trimPosition = entry.body().getLong();
             case EntryKind.RETENTION -> RetentionCheckpoint.apply(entry.body(), changes);
             case EntryKind.DATA_SETTINGS -> applySettings(EntryCodec.bytes(entry.body()), changes);

@@ -5,6 +5,7 @@ import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.spi.store.GroupStore;
 import io.waystation.spi.store.QueueIndex;
 
+import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
@@ -47,8 +48,22 @@ public final class StoredQueues {
         return queue.minOffset() < queue.nextOffset();
     }
 
+    /** Returns whether a consumer group has an offset in any queue of a topic. */
+    public boolean isReader(String group, TopicSettings topic) {
+        Map<Long, Long> offsets = state.offsets(group);
+        return !offsets.isEmpty()
+                && IntStream.range(0, TopicSettings.QUEUES_MAX)
+                        .anyMatch(id -> offsets.containsKey(topic.queue(id)));
+    }
+
+    /** Returns {@link #unreadFrom}, or the queue's first offset if that is later. */
+    public long firstUnread(String group, TopicSettings topic, int id) {
+        return Math.max(unreadFrom(group, topic, id), store.queue(topic.queue(id)).minOffset());
+    }
+
     /**
-     * Returns the offset at which a consumer group's unread messages start. The groups of a topic
+     * Returns the offset at which a consumer group's unread messages start. Without an offset, that
+     * is the beginning of the queue, for consumers, lag and retention alike. The groups of a topic
      * get an offset in a queue when it is removed, so a group that lacks one came later and has no
      * backlog there.
      */

@@ -255,6 +255,9 @@ public final class TopicMeter {
         TrimHolds holds = retention.get().holds();
         Map<String, Long> offsets = new HashMap<>();
         groups.forEach(group -> offsets.put("group:" + group, queues.unreadFrom(group, topic, id)));
+        if (!state.readers().awaitedBy(topic).isEmpty()) {
+            offsets.put("no-consumer", 0L);
+        }
         if (holds.isTracked(topic.name())) {
             offsets.put("link", holds.firstNeededOffset(topic.name(), topic.queue(id)));
         } else if (groups.isEmpty() && !topic.name().equals(Names.TRACE_TOPIC)) {

@@ -6,6 +6,7 @@ import io.waystation.broker.group.format.Names;
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.metadata.OffsetCommands;
 import io.waystation.broker.group.metadata.ResetLog;
+import io.waystation.broker.group.state.StoredQueues;
 import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.Refusals;
 import io.waystation.broker.remoting.consume.ResetDelivery;
@@ -97,7 +98,6 @@ public final class OffsetResetProcessor {
 
     private long target(ResetOffsetRequestHeader header, TopicSettings topic, int queueId) {
         QueueIndex queue = context.view().queue(topic, queueId);
-        long current = context.view().offset(header.group(), topic.queue(queueId));
         if (header.offset() != NONE) {
             if (header.offset() < queue.minOffset() || header.offset() > queue.nextOffset()) {
                 throw new WireException(
@@ -118,7 +118,12 @@ public final class OffsetResetProcessor {
                 header.timestampMs() < 0
                         ? queue.nextOffset()
                         : queue.offsetAt(header.timestampMs());
-        return header.force() || current == NONE ? target : Math.min(current, target);
+        StoredQueues queues = context.view().queues();
+        if (header.force() || !queues.isReader(header.group(), topic)) {
+            return target;
+        }
+        long current = context.view().offset(header.group(), topic.queue(queueId));
+        return Math.min(target, current == NONE ? queue.minOffset() : current);
     }
 
     private void checkGroup(String group) {

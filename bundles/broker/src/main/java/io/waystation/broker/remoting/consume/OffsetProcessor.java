@@ -6,6 +6,7 @@ import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.lifecycle.GroupStatus;
 import io.waystation.broker.group.metadata.OffsetCommands;
 import io.waystation.broker.group.pop.YoungQueues;
+import io.waystation.broker.group.readers.StartOffsets;
 import io.waystation.broker.limits.ClientCompatibility;
 import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.Refusals;
@@ -33,11 +34,16 @@ public final class OffsetProcessor {
 
     private final BrokerContext context;
     private final OffsetCommands offsetCommands;
+    private final StartOffsets starts;
     private final Sessions sessions;
     private final long appendedAtStart;
 
     public OffsetProcessor(
-            BrokerContext context, OffsetCommands offsetCommands, Sessions sessions) {
+            BrokerContext context,
+            OffsetCommands offsetCommands,
+            StartOffsets starts,
+            Sessions sessions) {
+        this.starts = starts;
         this.context = context;
         this.offsetCommands = offsetCommands;
         this.sessions = sessions;
@@ -65,22 +71,25 @@ public final class OffsetProcessor {
         long offset = context.view().offset(header.consumerGroup(), topic.queue(header.queueId()));
         if (offset >= 0) {
             channel.respond(request.response(ResponseCode.SUCCESS).add(OFFSET, offset));
-            return;
-        }
-        QueueIndex queue = context.view().queue(topic, header.queueId());
-        if (!header.setZeroIfNotFound()) {
-            channel.respond(unknown(request));
+        } else if (header.setZeroIfNotFound() || ClientCompatibility.isOwnConsumer(request)) {
+            context.read(channel, request, () -> channel.respond(start(request, header, topic)));
         } else {
-            context.read(
-                    channel,
-                    request,
-                    () ->
-                            channel.respond(
-                                    startsAtFirst(header.consumerGroup(), queue)
-                                            ? request.response(ResponseCode.SUCCESS)
-                                                    .add(OFFSET, queue.minOffset())
-                                            : unknown(request)));
+            channel.respond(unknown(request));
         }
+    }
+
+    private RemotingCommand start(
+            RemotingCommand request, ConsumerOffsetQueryHeader header, TopicSettings topic) {
+        String group = header.consumerGroup();
+        long start =
+                starts.ask(
+                        group,
+                        topic,
+                        header.queueId(),
+                        queue -> header.setZeroIfNotFound() && startsAtFirst(group, queue));
+        return start == StartOffsets.CLIENTS_CHOICE
+                ? unknown(request)
+                : request.response(ResponseCode.SUCCESS).add(OFFSET, start);
     }
 
     /**
@@ -112,10 +121,10 @@ public final class OffsetProcessor {
     }
 
     /**
-     * Returns whether a consumer group without a committed offset starts at the queue's first
-     * message. A push consumer gets this start offset even if the queue is empty. Otherwise it
-     * would query the maximum offset next, and skip the messages that arrived in between. Other
-     * consumers get no offset for an empty queue, because they pass the result to the application.
+     * Returns whether a consumer group that is new to a topic starts at the queue's first message.
+     * A push consumer gets this start offset even if the queue is empty. Otherwise it would query
+     * the maximum offset next, and skip the messages that arrived in between. Other consumers get
+     * no offset for an empty queue, because they pass the result to the application.
      */
     private boolean startsAtFirst(String group, QueueIndex queue) {
         ConsumerSession session = sessions.consumers(group);

@@ -4,6 +4,7 @@ import io.waystation.broker.filter.MessageFilter;
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.lifecycle.MasterQueries;
 import io.waystation.broker.group.metadata.OffsetCommands;
+import io.waystation.broker.group.readers.StartOffsets;
 import io.waystation.broker.limits.ClientCompatibility;
 import io.waystation.broker.rate.Permits;
 import io.waystation.broker.rate.PollPacer;
@@ -48,6 +49,7 @@ public final class PullProcessor {
 
     private final BrokerContext context;
     private final OffsetCommands offsetCommands;
+    private final StartOffsets starts;
     private final MasterQueries masterQueries;
     private final Sessions sessions;
     private final PullValidator validator;
@@ -73,11 +75,13 @@ public final class PullProcessor {
     public PullProcessor(
             BrokerContext context,
             OffsetCommands offsetCommands,
+            StartOffsets starts,
             MasterQueries masterQueries,
             Sessions sessions,
             Runnable onHold) {
         this.context = context;
         this.offsetCommands = offsetCommands;
+        this.starts = starts;
         this.masterQueries = masterQueries;
         this.sessions = sessions;
         validator = new PullValidator(context, sessions);
@@ -100,6 +104,7 @@ public final class PullProcessor {
                         header.queueOffset(),
                         header.commitsOffset() ? header.commitOffset() : -1,
                         header.commitsOffset() || ClientCompatibility.isOwnConsumer(request));
+        starts.pulled(header.consumerGroup(), topic, header.queueId(), header.queueOffset());
         trackPrefetched(channel, header, topic.queue(header.queueId()), filter);
         if (header.commitsOffset() && header.commitOffset() >= 0) {
             commitOffset(channel, request, topic, header);

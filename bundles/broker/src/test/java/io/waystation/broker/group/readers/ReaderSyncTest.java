@@ -1,30 +1,45 @@
 package io.waystation.broker.group.readers;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.broker.group.GroupFixture;
 import io.waystation.broker.group.config.GroupSetup;
+import io.waystation.broker.group.format.StateKeys;
 import io.waystation.broker.group.format.TopicSettings;
+import io.waystation.broker.group.metadata.RemovalLog;
 import io.waystation.broker.memory.MemoryGroupStore;
+import io.waystation.spi.GroupName;
+import io.waystation.spi.alarm.ReplicaAlarm;
+import io.waystation.spi.cluster.FeatureLevel;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /** Two broker groups that share the topic T, whose messages stay until they are consumed. */
 final class ReaderSyncTest {
     private static final long MINUTE_MS = 60_000;
 
-    private final GroupFixture first = start("first", new MemoryGroupStore());
-    private final AnnouncedReaders announced = new AnnouncedReaders(first.environment);
-    private GroupFixture second = start("second", new MemoryGroupStore());
+    private static final GroupName FIRST = new GroupName("first");
 
-    ReaderSyncTest() {
-        connect(first);
-        connect(second);
-    }
+    private final List<GroupName> topology =
+            new ArrayList<>(List.of(FIRST, new GroupName("second")));
+
+    /** The groups that are running, each with what its node has heard. */
+    private final Map<GroupFixture, AnnouncedReaders> running = new LinkedHashMap<>();
+
+    private GroupFixture first = connect(start("first", new MemoryGroupStore()));
+    private GroupFixture second = connect(start("second", new MemoryGroupStore()));
 
     @Test
     void anOfflineReaderGetsEverythingFromABrokerGroupThatIsAddedLater() {
@@ -112,6 +127,131 @@ final class ReaderSyncTest {
     }
 
     @Test
+    void neitherSilenceNorARestartForgetsAReader() {
+        send(first, 1);
+        commit(first, "offline", 1);
+        advanceMs(5_000);
+        running.remove(first);
+        advanceMs(5 * MINUTE_MS);
+        second = restart(second);
+
+        sendAndConsume(second, "T", 200);
+        advanceMs(8 * MINUTE_MS);
+        assertEquals(0, offset(second, "offline"));
+
+        first = restart(first);
+        advanceMs(MINUTE_MS);
+        assertEquals(200, second.bodies("T", 0).size());
+    }
+
+    @Test
+    void aTopicThatIsCreatedDuringASilenceWaitsForTheAnswer() {
+        second.setPolicy("old", "untilConsumed=5min");
+        sendAndConsume(second, "old", 10);
+        advanceMs(5_000);
+        running.remove(first);
+        sendAndConsume(second, "T", 10);
+        advanceMs(MINUTE_MS);
+        second = restart(second);
+        advanceMs(6 * MINUTE_MS);
+        assertEquals(
+                List.of(10, 0),
+                List.of(second.bodies("T", 0).size(), second.bodies("old", 0).size()));
+        assertEquals(List.of("T"), waitingTopics());
+
+        first = restart(first);
+        advanceMs(20_000);
+        assertEquals(List.of(), second.bodies("T", 0));
+        assertEquals(List.of(), waitingTopics());
+    }
+
+    @Test
+    void theRemovalOfASilentGroupEndsTheWait() {
+        running.remove(first);
+        sendAndConsume(second, "T", 10);
+        advanceMs(6 * MINUTE_MS);
+        assertEquals(10, second.bodies("T", 0).size());
+
+        topology.remove(FIRST);
+        advanceMs(20_000);
+        assertEquals(List.of(), second.bodies("T", 0));
+        assertEquals(List.of(), waitingTopics());
+    }
+
+    @Test
+    void anAgeLimitAppliesToAWaitingTopicAndCountsItsMessagesAsUnread() {
+        running.remove(first);
+        second.setPolicy("T", "untilConsumed=5min age=6min");
+        sendAndConsume(second, "T", 10);
+        advanceMs(7 * MINUTE_MS);
+        assertEquals(List.of(), second.bodies("T", 0));
+        RemovalLog.Listing listing =
+                second.result(reply -> second.engine.removals().list("T", reply));
+        assertEquals(10, listing.removals().getFirst().unread());
+    }
+
+    @Test
+    void belowLevelSixNothingIsStored() {
+        List.of(first, second).forEach(each -> each.environment.setFeatureLevel(FeatureLevel.V5));
+        send(first, 1);
+        commit(first, "g", 1);
+        send(second, 1);
+        advanceMs(5_000);
+        assertEquals(0, offset(second, "g"));
+        assertFalse(StateKeys.exists(second.store.state(), StateKeys.ANSWERED_TOPIC));
+
+        second.environment.setFeatureLevel(FeatureLevel.V6);
+        advanceMs(MINUTE_MS);
+        assertTrue(StateKeys.exists(second.store.state(), StateKeys.READER));
+        assertEquals(List.of(), waitingTopics());
+    }
+
+    @Test
+    void theRowsOfLevelSixKeepTheirLayoutAndAreLoaded() {
+        send(first, 1);
+        commit(first, "a", 1);
+        advanceMs(5_000);
+        List<String> rows = new ArrayList<>();
+        HexFormat hex = HexFormat.of();
+        for (byte prefix : new byte[] {StateKeys.ANSWERED_TOPIC, StateKeys.READER}) {
+            StateKeys.scan(
+                    second.store.state(),
+                    prefix,
+                    (key, value) -> rows.add(hex.formatHex(key) + "=" + hex.formatHex(value)));
+        }
+        assertEquals(
+                List.of(
+                        "416669727374=00000000",
+                        "616669727374"
+                                + "460b8419cb82454f03ed45787e7550dbfff5e3bda838de618efa3963d7453e88"
+                                + "=000154000161"),
+                rows);
+
+        running.clear();
+        second.engine.replication().detach();
+        second.executor.run();
+        second = connect(start("second", second.store));
+        send(second, 1);
+        advanceMs(MINUTE_MS);
+        assertEquals(0, offset(second, "a"));
+        assertEquals(List.of("T"), waitingTopics());
+    }
+
+    @Test
+    void moreReadersThanFitIntoOneEntryAreStoredAndWithdrawn() {
+        send(first, 1);
+        IntStream.range(0, 1_500).forEach(i -> commit(first, "g" + i, 1));
+        advanceMs(5_000);
+        List<byte[]> rows = new ArrayList<>();
+        StateKeys.scan(second.store.state(), StateKeys.READER, (key, _) -> rows.add(key));
+        assertEquals(1_500, rows.size());
+
+        first.engine.topics().deleteTopic("T", first.completion(""));
+        advanceMs(6_000);
+        assertFalse(StateKeys.exists(second.store.state(), StateKeys.READER));
+    }
+
+    @Test
     @Tag("full")
     @Tag("node")
     void aReaderKeepsItsMessagesWhileTheOffsetLimitLeavesItNoOffset() {
@@ -151,18 +291,65 @@ final class ReaderSyncTest {
         return group;
     }
 
-    private void connect(GroupFixture group) {
-        group.engine
-                .readers()
-                .connect(
-                        announced, readers -> announced.add(group.engine.setup().group(), readers));
+    private GroupFixture restart(GroupFixture group) {
+        running.remove(group);
+        GroupFixture next =
+                new GroupFixture(
+                        group.engine.setup().group().value(),
+                        group.store.withLogOnly(),
+                        true,
+                        GroupSetup.Retention.FOREVER);
+        next.environment.setWallMs(second.environment.wallMs());
+        return connect(next.started());
+    }
+
+    private GroupFixture connect(GroupFixture group) {
+        GroupName name = group.engine.setup().group();
+        running.put(group, new AnnouncedReaders(group.environment));
+        Peers peers =
+                new Peers() {
+                    @Override
+                    public List<GroupName> groups() {
+                        return topology;
+                    }
+
+                    @Override
+                    public void announce(List<TopicReader> readers, boolean isComplete) {
+                        running.values().forEach(node -> node.add(name, readers, isComplete));
+                    }
+
+                    @Override
+                    public void ask(GroupName other) {
+                        running.keySet().stream()
+                                .filter(each -> each.engine.setup().group().equals(other))
+                                .forEach(each -> each.engine.readers().repeat());
+                    }
+                };
+        group.engine.readers().connect(running.get(group), peers);
+        return group;
+    }
+
+    private List<String> waitingTopics() {
+        return second.engine.alarms().list().stream()
+                .filter(alarm -> alarm.kind().equals("READERS_UNKNOWN"))
+                .map(ReplicaAlarm::subject)
+                .toList();
     }
 
     private void advanceMs(long ms) {
         for (long left = ms; left > 0; left -= 1_000) {
-            first.advanceMs(1_000);
-            second.advanceMs(1_000);
+            running.keySet().forEach(group -> group.advanceMs(1_000));
         }
+    }
+
+    private static void sendAndConsume(GroupFixture group, String topic, int count) {
+        group.send(topic, 0, Collections.nCopies(count, "message").toArray(String[]::new));
+        group.executor.run();
+        long[] queues = {group.engine.view().topic(topic).queue(0)};
+        group.engine
+                .offsets()
+                .updateOffsets("online", queues, new long[] {count}, group.completion(""));
+        group.executor.run();
     }
 
     private static void send(GroupFixture group, int count) {

@@ -809,6 +809,21 @@
   page: topics/details?name={subject}
   manual: tasks/topics.md#hidden-messages
 
+- name: READERS_UNKNOWN
+  severity: warning
+  scope: replica
+  owner: topic
+  revision: 2
+  condition: a new topic has waited 30 s for the readers of another broker group
+  en:
+    title: Topic waits for a broker group
+    remedy: Start the silent broker group, or remove it. The topic keeps its consumed messages until then.
+  zh:
+    title: 主题正在等待 Broker 组
+    remedy: 请启动无响应的 Broker 组，或将其移除。在此之前，该主题会保留已消费的消息。
+  page: topics/details?name={subject}
+  manual: tasks/retention.md#silent-broker-groups
+
 - name: SET_ASIDE
   severity: warning
   scope: replica

@@ -1,0 +1,24 @@
+package io.waystation.broker.group.readers;
+
+import io.waystation.spi.GroupName;
+
+import java.util.List;
+
+/**
+ * One broker group's connection to the others. The methods are called on the group's executor, and
+ * must not block. Anything that they send may be lost.
+ */
+public interface Peers {
+    /** Returns the broker groups of the cluster. A list that lacks this group means "unknown". */
+    List<GroupName> groups();
+
+    /**
+     * Passes readers of this group to the {@link AnnouncedReaders} of every node.
+     *
+     * @param isComplete whether the group has no other readers
+     */
+    void announce(List<TopicReader> readers, boolean isComplete);
+
+    /** Makes the master of a broker group {@linkplain ReaderSync#repeat list all its readers}. */
+    void ask(GroupName group);
+}

@@ -1,0 +1,127 @@
+package io.waystation.broker.group.readers;
+
+import io.waystation.broker.group.command.CommandDispatcher;
+import io.waystation.broker.group.command.Refusal;
+import io.waystation.broker.group.feature.GroupFeature;
+import io.waystation.broker.group.format.TopicSettings;
+import io.waystation.broker.group.metadata.Newcomers;
+import io.waystation.broker.group.metadata.OffsetWriter;
+import io.waystation.broker.group.state.GroupView;
+import io.waystation.broker.group.state.StoredQueues;
+import io.waystation.spi.store.QueueIndex;
+
+import java.util.function.Predicate;
+
+/**
+ * Decides where a consumer group starts in a queue in which it has no offset, for every protocol
+ * (decision 0112). A reader of the topic starts where lag and retention {@linkplain
+ * StoredQueues#unreadFrom count from}. Any other group chooses, and its choice is recorded as an
+ * offset. Thread-safe, except where noted.
+ */
+public final class StartOffsets implements GroupFeature {
+    /** The answer that leaves the start to the client. */
+    public static final long CLIENTS_CHOICE = -1;
+
+    private static final int TICKS_PER_EXPIRY = 10;
+
+    private final GroupView view;
+    private final OffsetWriter offsets;
+    private final Newcomers newcomers;
+    private final ReaderSync readers;
+    private final CommandDispatcher dispatcher;
+    private int ticks;
+
+    public StartOffsets(
+            GroupView view,
+            OffsetWriter offsets,
+            ReaderSync readers,
+            CommandDispatcher dispatcher) {
+        this.view = view;
+        this.offsets = offsets;
+        this.newcomers = offsets.newcomers();
+        this.readers = readers;
+        this.dispatcher = dispatcher;
+    }
+
+    /**
+     * Returns the offset at which a consumer that pulls is to start, or {@link #CLIENTS_CHOICE}.
+     * May read from disk.
+     *
+     * @param startsAtFirst selects the queues that even a new group reads from their first message
+     */
+    public long ask(
+            String group, TopicSettings topic, int id, Predicate<QueueIndex> startsAtFirst) {
+        long committed = view.offset(group, topic.queue(id));
+        if (committed >= 0) {
+            return committed;
+        }
+        QueueIndex queue = view.queue(topic, id);
+        boolean isReader = view.queues().isReader(group, topic);
+        if (!isReader) {
+            newcomers.arrived(group, topic, view.appliedPosition());
+        }
+        boolean mayChoose =
+                (!isReader || hasHistory(queue, newcomers.arrivalPosition(group, topic)))
+                        && !isReadFromFirst(topic, queue, startsAtFirst);
+        newcomers.answered(group, topic.queue(id), mayChoose);
+        return mayChoose ? CLIENTS_CHOICE : view.queues().firstUnread(group, topic, id);
+    }
+
+    /** Records a pull's offset as the group's start, if the client was left to choose one. */
+    public void pulled(String group, TopicSettings topic, int id, long offset) {
+        if (newcomers.pulled(group, topic.queue(id), offset)) {
+            dispatcher.post(() -> offsets.recordStarts(group, topic), _ -> {});
+        }
+    }
+
+    /**
+     * Makes a group start at the end of every queue at once, unless it reads the topic already.
+     * Call it on the group's executor, in a command.
+     *
+     * @param startsAtFirst selects the queues that it reads from their first message instead
+     */
+    public void startAtEnd(String group, TopicSettings topic, Predicate<QueueIndex> startsAtFirst) {
+        offsets.start(
+                group,
+                topic,
+                id -> {
+                    QueueIndex queue = view.queue(topic, id);
+                    return isReadFromFirst(topic, queue, startsAtFirst)
+                            ? queue.minOffset()
+                            : queue.nextOffset();
+                });
+    }
+
+    /** While a broker group is silent, any consumer group may be one of its readers. */
+    private boolean isReadFromFirst(
+            TopicSettings topic, QueueIndex queue, Predicate<QueueIndex> startsAtFirst) {
+        return readers.awaitsSilentGroup(topic) || startsAtFirst.test(queue);
+    }
+
+    /**
+     * Returns whether a queue has messages from before a newcomer's arrival. A member that asks
+     * just after another one has committed would otherwise receive all of them.
+     */
+    private static boolean hasHistory(QueueIndex queue, long arrivalPosition) {
+        return queue.minOffset() < queue.nextOffset()
+                && queue.positionFrom(queue.minOffset()) < arrivalPosition;
+    }
+
+    @Override
+    public void start() {
+        // What this replica noted as a slave is incomplete.
+        newcomers.clear();
+    }
+
+    @Override
+    public void stop(Refusal refusal) {
+        newcomers.clear();
+    }
+
+    @Override
+    public void tick() {
+        if (++ticks % TICKS_PER_EXPIRY == 0) {
+            newcomers.expire();
+        }
+    }
+}
