@@ -9,6 +9,7 @@ import io.waystation.broker.group.format.Deletion;
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.retention.PolicyCommands;
 import io.waystation.management.messaging.retention.PolicyEdits;
+import io.waystation.simulation.retention.Model.Reader;
 import io.waystation.simulation.retention.Model.Topic;
 import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.settings.data.TopicPolicy;
@@ -38,25 +39,28 @@ record Administration(World world, Random random) {
 
     /** Names one limit, as {@code retention set} does, and checks the preview. */
     void setPolicy() {
+        if (isRefused()) {
+            return;
+        }
         String pattern = pick(random, List.of("pay*", "pay*", "payments", "logs"));
         Limit limit = pick(random, LIMITS);
         TopicPolicy policy;
         try {
             PolicyEdits edits =
                     new PolicyEdits(
-                            policies(world.brokers.getFirst()).list(), () -> Model.GROUP_AGE_MS);
+                            policies(world.running().getFirst()).list(), () -> Model.GROUP_AGE_MS);
             policy = edits.apply(pattern, Map.of(limit.name, limit.text));
         } catch (IllegalArgumentException contradictory) {
             return;
         }
-        world.brokers.forEach(Administration::enforce);
+        world.running().forEach(Administration::enforce);
         World.TOPICS.stream()
                 .filter(topic -> PolicyEdits.covers(pattern, topic))
                 .forEach(
                         topic ->
                                 world.model.setLimit(
                                         topic, topic.equals(pattern), limit.name, limit.value));
-        for (ModelledBroker broker : world.brokers) {
+        for (ModelledBroker broker : world.running()) {
             PolicyCommands.Effect preview =
                     broker.group.result(reply -> policies(broker).preview(List.of(policy), reply));
             boolean hasRoom = broker.usedBytes() < ModelledBroker.DISK_BYTES * 3 / 4;
@@ -67,6 +71,11 @@ record Administration(World world, Random random) {
             assertEquals(
                     hasRoom ? preview.messages() : deleted, deleted, "the preview of " + policy);
         }
+    }
+
+    /** Management refuses a change that concerns a broker group without a master. */
+    private boolean isRefused() {
+        return !world.silent().isEmpty();
     }
 
     private void set(ModelledBroker broker, TopicPolicy policy) {
@@ -88,7 +97,7 @@ record Administration(World world, Random random) {
 
     void purge() {
         String topic = pick(random, World.TOPICS);
-        world.brokers.forEach(broker -> purge(broker, topic));
+        world.running().forEach(broker -> purge(broker, topic));
     }
 
     private void purge(ModelledBroker broker, String topic) {
@@ -105,7 +114,7 @@ record Administration(World world, Random random) {
 
     void discardScheduled() {
         String topic = pick(random, World.TOPICS);
-        world.brokers.forEach(broker -> discardScheduled(broker, topic));
+        world.running().forEach(broker -> discardScheduled(broker, topic));
     }
 
     private void discardScheduled(ModelledBroker broker, String topic) {
@@ -119,14 +128,16 @@ record Administration(World world, Random random) {
                 .filter(
                         each ->
                                 isQueued
-                                        ? each.queue != null && !each.topic.isDeleted
+                                        ? each.queue != null
+                                                && !each.topic.isDeleted
+                                                && !world.model.awaitsImport(each)
                                         : each.queue == null)
                 .forEach(each -> each.isRemovalRequested = true);
     }
 
     void addQueues() {
         String name = pick(random, World.TOPICS);
-        GroupFixture group = pick(random, world.brokers).group;
+        GroupFixture group = pick(random, world.running()).group;
         int queues = ModelledBroker.QUEUES_MAX;
         if (group.engine.view().topic(name) != null) {
             group.engine
@@ -141,9 +152,9 @@ record Administration(World world, Random random) {
      * The new group gets the policies, as management copies them. Topics follow with their sends.
      */
     void addBrokerGroup() {
-        if (world.brokers.size() < 3) {
+        if (world.running().size() + world.silent().size() < 3) {
             ModelledBroker added = world.addBroker();
-            policies(world.brokers.getFirst())
+            policies(world.running().getFirst())
                     .list()
                     .forEach(
                             (pattern, setting) -> {
@@ -156,8 +167,10 @@ record Administration(World world, Random random) {
 
     void deleteTopic() {
         Topic topic = world.model.topics.get(pick(random, World.TOPICS));
-        if (topic != null && !topic.isDeleted) {
+        if (topic != null && !topic.isDeleted && !isRefused()) {
             topic.isDeleted = true;
+            topic.imported = null;
+            topic.readers.values().forEach(reader -> reader.told.clear());
             world.deletedMs.put(topic.name, world.model.nowMs);
             topic.numbers.keySet().stream()
                     .map(number -> world.brokers.get(number).group)
@@ -173,6 +186,7 @@ record Administration(World world, Random random) {
     void undeleteTopic() {
         Topic topic = world.model.topics.get(pick(random, World.TOPICS));
         if (topic == null
+                || isRefused()
                 || !topic.isDeleted
                 || world.model.nowMs - world.deletedMs.get(topic.name) >= Deletion.WINDOW_MS) {
             return;
@@ -197,43 +211,41 @@ record Administration(World world, Random random) {
     }
 
     void deleteReader() {
+        if (isRefused()) {
+            return;
+        }
         String name = pick(random, World.READERS);
         world.deletedMs.put(name, world.model.nowMs);
-        world.model.topics.values().forEach(topic -> topic.readers.remove(name));
+        for (Topic topic : world.model.topics.values()) {
+            Reader reader = topic.readers.remove(name);
+            if (reader != null && !topic.isDeleted) {
+                reader.deletedMs = world.model.nowMs;
+                topic.deletedReaders.add(reader);
+            }
+        }
         // Its retries and dead letters go with it.
         for (String companion : List.of(World.RETRIES, World.DEAD_LETTERS)) {
-            if (name.equals("first") && world.model.topics.containsKey(companion)) {
+            if (name.equals(World.RETRYING) && world.model.topics.containsKey(companion)) {
                 world.model.topics.get(companion).isDeleted = true;
-                world.brokers.forEach(
+                world.running()
+                        .forEach(
+                                each ->
+                                        each.group
+                                                .engine
+                                                .topics()
+                                                .deleteTopic(companion, each.group.completion("")));
+            }
+        }
+        world.running()
+                .forEach(
                         each ->
                                 each.group
                                         .engine
                                         .topics()
-                                        .deleteTopic(companion, each.group.completion("")));
-            }
-        }
-        world.brokers.forEach(
-                each ->
-                        each.group
-                                .engine
-                                .topics()
-                                .deleteGroup(name, true, each.group.completion("")));
+                                        .deleteGroup(name, true, each.group.completion("")));
     }
 
-    void failOver() {
-        pick(random, world.brokers).failOver();
-        world.model.topics.values().stream()
-                .flatMap(topic -> topic.readers.values().stream())
-                .filter(reader -> reader.settledMs > world.model.nowMs)
-                .forEach(
-                        reader ->
-                                reader.settledMs =
-                                        Math.max(
-                                                reader.settledMs,
-                                                world.model.nowMs + Model.SETTLING_MS));
-    }
-
-    private static void unsettle(Topic topic, long untilMs) {
+    static void unsettle(Topic topic, long untilMs) {
         topic.readers
                 .values()
                 .forEach(reader -> reader.settledMs = Math.max(reader.settledMs, untilMs));
@@ -241,7 +253,7 @@ record Administration(World world, Random random) {
 
     /** A foreign file appears on, or leaves, the disk of a master or of its required slave. */
     void changeForeignFiles() {
-        ModelledBroker broker = pick(random, world.brokers);
+        ModelledBroker broker = pick(random, world.running());
         long bytes =
                 pick(
                         random,
@@ -257,7 +269,7 @@ record Administration(World world, Random random) {
 
     /** A master's clock is three weeks ahead for a while, and the operator then corrects it. */
     void jumpClock() {
-        GroupFixture group = pick(random, world.brokers).group;
+        GroupFixture group = pick(random, world.running()).group;
         world.model.messages.forEach(message -> message.mayBeDueMs = 0);
         group.environment.setWallMs(world.wallMs() + 21 * 86_400_000L);
         world.advance(5_000);
@@ -270,7 +282,7 @@ record Administration(World world, Random random) {
 
     /** Does what the alarms about refused sends advise, which must end them. */
     void followAdvice() {
-        ModelledBroker broker = pick(random, world.brokers);
+        ModelledBroker broker = pick(random, world.running());
         for (ReplicaAlarm alarm : alarms(broker)) {
             switch (alarm.kind()) {
                 case "TOPIC_QUOTA_REACHED" ->
@@ -290,6 +302,10 @@ record Administration(World world, Random random) {
     }
 
     private void empty(ModelledBroker broker, String topic) {
+        Topic life = world.model.topics.get(topic);
+        if (life != null && life.isLinked(broker.number)) {
+            life.imported.putAll(life.ends);
+        }
         purge(broker, topic);
         discardScheduled(broker, topic);
     }

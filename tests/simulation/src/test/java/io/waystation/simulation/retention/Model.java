@@ -1,10 +1,16 @@
 package io.waystation.simulation.retention;
 
+import io.waystation.broker.group.format.Deletion;
+import io.waystation.broker.group.format.PopReceipt;
+
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * What the users have been told and have asked for. It knows nothing of positions, plans or holds,
@@ -18,6 +24,9 @@ final class Model {
 
     /** A name that was just deleted settles later, because its old readers must not return. */
     static final long RECREATED_SETTLING_MS = 7 * 60_000;
+
+    /** A topic has waited for a silent broker group for long enough to say so after this time. */
+    static final long SILENCE_MS = 45_000;
 
     final List<Message> messages = new ArrayList<>();
     final Map<String, Topic> topics = new TreeMap<>();
@@ -40,6 +49,7 @@ final class Model {
         long position;
         long bytes;
         long storedAfterMs;
+        long observedMs;
         long mayBeDueMs;
         boolean isRemovalRequested;
         boolean isGone;
@@ -66,7 +76,29 @@ final class Model {
         final Map<Integer, Integer> numbers = new TreeMap<>();
 
         final Map<Queue, Long> ends = new HashMap<>();
+
+        /** The readers that were deleted, and can be undeleted for a day. */
+        final List<Reader> deletedReaders = new ArrayList<>();
+
+        /** For each broker group, those that have been down since the topic was created there. */
+        final Map<Integer, Set<Integer>> awaited = new HashMap<>();
+
+        final Map<Integer, Long> createdMs = new HashMap<>();
+
+        /**
+         * How far a JMS link has imported each queue of the first broker group; null without one.
+         */
+        Map<Queue, Long> imported;
+
         boolean isDeleted;
+
+        boolean isLinked(int broker) {
+            return imported != null && broker == 0;
+        }
+
+        boolean waitsIn(int broker) {
+            return !awaited.getOrDefault(broker, Set.of()).isEmpty();
+        }
 
         Topic(String name) {
             this.name = name;
@@ -74,8 +106,41 @@ final class Model {
     }
 
     static final class Reader {
+        /** The messages before these offsets were received, or skipped when it chose its start. */
         final Map<Queue, Long> offsets = new HashMap<>();
+
+        final Map<Message, PopReceipt> unacknowledged = new LinkedHashMap<>();
+
+        /** The broker groups in which it has committed. */
+        final Set<Integer> homes = new TreeSet<>();
+
+        /** The broker groups that have been running together with one of those. */
+        final Set<Integer> told = new TreeSet<>();
+
+        /** When it last asked for a start in each broker group that it had not committed in. */
+        final Map<Integer, Long> arrivedMs = new HashMap<>();
+
         long settledMs;
+        long deletedMs;
+
+        boolean isKnownIn(int broker) {
+            return homes.contains(broker) || told.contains(broker);
+        }
+
+        boolean hasReceived(Message message) {
+            return message.offset < offsets.getOrDefault(message.queue, 0L);
+        }
+
+        boolean needs(Message message) {
+            return !hasReceived(message) || unacknowledged.containsKey(message);
+        }
+
+        /** Forgets a broker group that no longer has the topic. */
+        void leave(int broker) {
+            offsets.keySet().removeIf(queue -> queue.broker == broker);
+            unacknowledged.keySet().removeIf(message -> message.broker == broker);
+            homes.remove(broker);
+        }
     }
 
     /** The limits that the operator last named for a topic; null where there is none. */
@@ -86,6 +151,11 @@ final class Model {
         Long quotaBytes;
         boolean hasOwnRetention;
         boolean hasOwnQuota;
+
+        /** Returns the age at which unread messages leave. */
+        long unreadAgeMs() {
+            return ageMs != null ? ageMs : consumedAgeMs != null ? Long.MAX_VALUE : GROUP_AGE_MS;
+        }
     }
 
     Limits limits(String topic) {
@@ -108,35 +178,93 @@ final class Model {
         }
     }
 
-    /** Returns whether rule 1 allows a message to leave now. */
-    boolean mayLeave(Message message) {
-        if (message.isRemovalRequested || message.topic.isDeleted) {
+    /**
+     * Returns whether rule 1 allows a message to leave now.
+     *
+     * @param isDiskFilling whether the disk may be short of space, to which an undelete yields
+     */
+    boolean mayLeave(Message message, boolean isDiskFilling) {
+        if (message.topic.isDeleted) {
             return true;
         }
-        Limits of = limits(message.topic.name);
-        long ageMs = nowMs - message.storedAfterMs;
-        long promisedMs =
-                of.consumedAgeMs != null ? of.consumedAgeMs : of.ageMs != null ? of.ageMs : 0;
-        boolean exceedsSize = of.bytes != null && bytesFrom(message) > of.bytes * 15 / 16;
-        if (message.queue == null) {
-            // It may have been delivered, and displaced by later ones, between two observations.
-            return exceedsSize && nowMs >= message.mayBeDueMs;
+        if (awaitsImport(message)) {
+            return false;
         }
+        Limits of = limits(message.topic.name);
+        boolean exceedsSize = of.bytes != null && bytesFrom(message) > of.bytes * 15 / 16;
+        if (message.isRemovalRequested || message.queue == null) {
+            // It may have been delivered, and displaced by later ones, between two observations.
+            return message.isRemovalRequested || (exceedsSize && nowMs >= message.mayBeDueMs);
+        }
+        List<Reader> deleted = isDiskFilling ? List.of() : deletedReadersOf(message);
         return exceedsSize
-                || ageMs >= (of.ageMs == null ? GROUP_AGE_MS : of.ageMs)
-                || (!message.topic.readers.isEmpty() && !isOwed(message) && ageMs >= promisedMs);
+                || isExpired(message, deleted)
+                || (deleted.isEmpty() && isConsumed(message) && !isPromised(message));
+    }
+
+    boolean awaitsImport(Message message) {
+        return message.queue != null
+                && message.topic.isLinked(message.broker)
+                && message.offset >= message.topic.imported.getOrDefault(message.queue, 0L);
+    }
+
+    /** What a deleted reader left unread stops aging. */
+    private boolean isExpired(Message message, List<Reader> deleted) {
+        long untilMs =
+                deleted.stream()
+                        .mapToLong(reader -> reader.deletedMs)
+                        .filter(deletedMs -> message.observedMs <= deletedMs)
+                        .min()
+                        .orElse(nowMs);
+        return untilMs - message.storedAfterMs >= unreadAgeMs(message);
+    }
+
+    /** Retries stay for as long as any topic from which they may come. */
+    private long unreadAgeMs(Message message) {
+        long ageMs = limits(message.topic.name).unreadAgeMs();
+        if (!message.topic.name.equals(World.RETRIES)) {
+            return ageMs;
+        }
+        for (Topic topic : topics.values()) {
+            Reader reader = topic.readers.get(World.RETRYING);
+            Limits of = limits(topic.name);
+            boolean isOrigin =
+                    reader != null
+                            && (topic.numbers.containsKey(message.broker)
+                                    ? reader.homes.contains(message.broker)
+                                    : reader.told.contains(message.broker));
+            boolean losesBySize = of.bytes != null && of.bytes < ModelledBroker.DISK_BYTES;
+            if (isOrigin && !topic.isDeleted && !losesBySize) {
+                ageMs = Math.max(ageMs, of.unreadAgeMs());
+            }
+        }
+        return ageMs;
+    }
+
+    private List<Reader> deletedReadersOf(Message message) {
+        return message.topic.deletedReaders.stream()
+                .filter(reader -> nowMs - reader.deletedMs < Deletion.WINDOW_MS)
+                .filter(reader -> reader.homes.contains(message.broker) && reader.needs(message))
+                .toList();
+    }
+
+    private boolean isConsumed(Message message) {
+        Topic topic = message.topic;
+        return (!topic.readers.isEmpty() || topic.isLinked(message.broker))
+                && !topic.waitsIn(message.broker)
+                && !isOwed(message);
+    }
+
+    private boolean isPromised(Message message) {
+        Limits of = limits(message.topic.name);
+        Long promisedMs = of.consumedAgeMs != null ? of.consumedAgeMs : of.ageMs;
+        return promisedMs != null && nowMs - message.storedAfterMs < promisedMs;
     }
 
     /** Returns whether a reader has yet to consume a queued message. */
     boolean isOwed(Message message) {
         return message.topic.readers.values().stream()
-                .filter(
-                        reader ->
-                                nowMs >= reader.settledMs
-                                        || reader.offsets.keySet().stream()
-                                                .anyMatch(queue -> queue.broker == message.broker))
-                .anyMatch(
-                        reader -> reader.offsets.getOrDefault(message.queue, 0L) <= message.offset);
+                .anyMatch(reader -> reader.isKnownIn(message.broker) && reader.needs(message));
     }
 
     private long bytesFrom(Message first) {

@@ -11,10 +11,13 @@ import io.waystation.broker.group.health.DiskUsage;
 import io.waystation.broker.group.metadata.RemovalLog;
 import io.waystation.broker.group.pending.ScheduledMessages;
 import io.waystation.broker.group.readers.AnnouncedReaders;
+import io.waystation.broker.group.retention.TrimHold;
+import io.waystation.broker.group.retention.TrimHolds;
 import io.waystation.broker.memory.MemoryGroupStore;
 import io.waystation.simulation.retention.Model.Message;
 import io.waystation.simulation.retention.Model.Queue;
 import io.waystation.simulation.retention.Model.Topic;
+import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.log.MessageEntry;
 import io.waystation.spi.store.QueueIndex;
@@ -22,6 +25,7 @@ import io.waystation.wire.message.StoredMessage;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -36,6 +40,12 @@ final class ModelledBroker {
 
     final int number;
     GroupFixture group;
+    boolean isUp;
+    boolean isRemoved;
+    long upSinceMs;
+
+    /** What this broker's node has heard since its start. */
+    AnnouncedReaders announced;
 
     /** The space that other files take on the master's disk, and on that of a required slave. */
     long foreignBytes;
@@ -43,37 +53,106 @@ final class ModelledBroker {
     long slaveForeignBytes;
 
     private final Model model;
-    private final AnnouncedReaders announced;
+    private final World world;
     private final Map<String, Long> removed = new HashMap<>();
     private final Map<String, Long> removedUnread = new HashMap<>();
     private long observedMs;
+    private long observedBytes;
 
-    ModelledBroker(int number, Model model, AnnouncedReaders announced, long wallMs) {
+    ModelledBroker(int number, World world) {
         this.number = number;
-        this.model = model;
-        this.announced = announced;
+        this.world = world;
+        model = world.model;
         observedMs = model.nowMs;
-        start(new MemoryGroupStore(), wallMs);
+        start(new MemoryGroupStore());
+    }
+
+    GroupName name() {
+        return new GroupName("broker-" + number);
+    }
+
+    void stop() {
+        group.engine.replication().detach();
+        group.executor.run();
+        isUp = false;
     }
 
     /** Continues with a master that has only the log. */
-    void failOver() {
-        group.engine.replication().detach();
-        group.executor.run();
-        start(group.store.withLogOnly(), group.environment.wallMs());
+    void restart() {
+        start(group.store.withLogOnly());
+        world.running().forEach(each -> each.group.engine.readers().repeat());
     }
 
-    private void start(MemoryGroupStore store, long wallMs) {
+    private void start(MemoryGroupStore store) {
         GroupSetup.Retention limits =
                 new GroupSetup.Retention(Model.GROUP_AGE_MS, 0, GroupSetup.Retention.CONSUMED_ONLY);
-        group = new GroupFixture("broker-" + number, store, true, limits);
-        group.environment.setWallMs(wallMs);
-        group.started()
-                .engine
-                .readers()
-                .connect(
-                        announced, readers -> announced.add(group.engine.setup().group(), readers));
+        group = new GroupFixture(name().value(), store, true, limits);
+        group.environment.setWallMs(world.wallMs());
+        announced = new AnnouncedReaders(group.environment);
+        holdForLinks(group.engine.trimHolds());
+        group.started().engine.readers().connect(announced, world.peersOf(this));
+        isUp = true;
+        upSinceMs = model.nowMs;
         measureDisks();
+    }
+
+    /** Registers the holds with which JMS protects what its links have not imported. */
+    private void holdForLinks(TrimHolds holds) {
+        holds.setTrackedTopics(this::isLinked);
+        holds.setTrackedOffsets(
+                (topic, queue) ->
+                        isLinked(topic)
+                                ? model.topics
+                                        .get(topic)
+                                        .imported
+                                        .getOrDefault(new Queue(number, queue.intValue()), 0L)
+                                : Long.MAX_VALUE);
+        holds.put(
+                "JMS links",
+                (wanted, _) ->
+                        model.present(number).stream()
+                                .filter(model::awaitsImport)
+                                .mapToLong(message -> message.position)
+                                .reduce(wanted, Math::min),
+                EnumSet.of(TrimHold.Step.TRIM));
+    }
+
+    private boolean isLinked(String topic) {
+        return model.topics.containsKey(topic) && model.topics.get(topic).isLinked(number);
+    }
+
+    /** Creates a topic here unless it exists. */
+    void create(Topic topic) {
+        if (group.engine.view().topic(topic.name) == null) {
+            group.engine
+                    .topics()
+                    .putTopic(
+                            new TopicSettings(topic.name, 0, 1, 1, 6, 0, false),
+                            group.topicReply());
+            group.executor.run();
+        }
+        findArrivals(topic);
+    }
+
+    /** Returns whether a topic has waited so long for a silent group that this broker must know. */
+    boolean hasLongWaited(Topic topic) {
+        return topic.waitsIn(number)
+                && model.nowMs - Math.max(upSinceMs, topic.createdMs.get(number))
+                        >= Model.SILENCE_MS;
+    }
+
+    /** Checks that an alarm names each topic that waits for a silent group, and no other. */
+    void checkWaiting(Topic topic) {
+        boolean isAlarmed =
+                group.engine.alarms().list().stream()
+                        .anyMatch(
+                                alarm ->
+                                        alarm.kind().equals("READERS_UNKNOWN")
+                                                && alarm.subject().equals(topic.name));
+        boolean canWait = !topic.isDeleted && !topic.name.equals(World.RETRIES);
+        assertTrue(
+                isAlarmed ? canWait && topic.waitsIn(number) : !canWait || !hasLongWaited(topic),
+                () -> topic.name + " waits for " + topic.awaited + ", alarm: " + isAlarmed);
     }
 
     long usedBytes() {
@@ -108,8 +187,12 @@ final class ModelledBroker {
                                                 ? !scheduled.contains(each.id)
                                                 : !isQueued(each))
                         .toList();
+        // A flood fills the other half of the disk within the time that retention looks ahead.
+        boolean isFilling = Math.max(usedBytes(), observedBytes) > DISK_BYTES * 2 / 5;
         for (Message message : missing) {
-            assertTrue(model.mayLeave(message), () -> message + " was deleted without a reason");
+            assertTrue(
+                    model.mayLeave(message, isFilling),
+                    () -> message + " was deleted without a reason");
             removed.merge(message.topic.name, 1L, Long::sum);
             if (message.queue != null && !message.topic.isDeleted && model.isOwed(message)) {
                 removedUnread.merge(message.topic.name, 1L, Long::sum);
@@ -117,6 +200,7 @@ final class ModelledBroker {
         }
         missing.forEach(message -> message.isGone = true);
         observedMs = model.nowMs;
+        observedBytes = usedBytes();
         measureDisks();
         return missing.size();
     }
@@ -145,8 +229,10 @@ final class ModelledBroker {
 
     private void findArrivals(Topic topic) {
         TopicSettings settings = group.engine.view().topic(topic.name);
-        if (settings != null && !topic.isDeleted) {
-            topic.numbers.putIfAbsent(number, settings.number());
+        if (settings != null && !topic.isDeleted && !topic.numbers.containsKey(number)) {
+            topic.numbers.put(number, settings.number());
+            topic.createdMs.put(number, model.nowMs);
+            topic.awaited.put(number, world.silent());
         }
         for (int id = 0; id < QUEUES_MAX && topic.numbers.containsKey(number); id++) {
             Queue queue = new Queue(number, id);
@@ -166,6 +252,7 @@ final class ModelledBroker {
                                         .physicalOffset();
                         message.bytes = stored.remaining();
                         message.storedAfterMs = observedMs;
+                        message.observedMs = model.nowMs;
                         return true;
                     });
             topic.ends.put(queue, index.nextOffset());

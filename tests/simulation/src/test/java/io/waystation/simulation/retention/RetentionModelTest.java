@@ -34,13 +34,19 @@ class RetentionModelTest {
         SEND_BACK(2),
         FLOOD(1),
         RECALL(1),
-        CONSUME(14),
+        CONSUME(12),
+        CONSUME_IN_PART(4),
         COMMIT_ANY_OFFSET(2),
+        LINK_OR_IMPORT(1),
         SET_POLICY(6),
         PURGE(1),
         DISCARD_SCHEDULED(1),
-        ADD_QUEUES(1),
-        ADD_BROKER_GROUP(1),
+        ADD_QUEUES(2),
+        ADD_BROKER_GROUP(2),
+        STOP_BROKER_GROUP(2),
+        START_BROKER_GROUP(3),
+        REMOVE_BROKER_GROUP(1),
+        MOVE_TOPIC(2),
         DELETE_TOPIC(1),
         UNDELETE_TOPIC(2),
         DELETE_READER(1),
@@ -118,8 +124,7 @@ class RetentionModelTest {
         World world = new World();
         for (Step step : steps) {
             perform(step.action, world, new Random(step.seed));
-            world.advance(11_000);
-            world.checkRecords();
+            world.settle();
         }
         return world.model.messages.stream().filter(message -> message.isGone).count();
     }
@@ -127,6 +132,8 @@ class RetentionModelTest {
     private static void perform(Action action, World world, Random random) {
         Traffic traffic = new Traffic(world, random);
         Administration operator = new Administration(world, random);
+        Consumers consumers = new Consumers(world, random);
+        Placement placement = new Placement(world, random);
         switch (action) {
             case SEND -> traffic.send(Traffic.Kind.PLAIN);
             case SEND_SCHEDULED -> traffic.send(Traffic.Kind.SCHEDULED);
@@ -134,8 +141,10 @@ class RetentionModelTest {
             case SEND_BACK -> traffic.sendBack();
             case FLOOD -> traffic.flood();
             case RECALL -> traffic.recall();
-            case CONSUME -> traffic.consume();
-            case COMMIT_ANY_OFFSET -> traffic.commitAnyOffset();
+            case CONSUME -> consumers.consume();
+            case CONSUME_IN_PART -> consumers.consumeInPart();
+            case LINK_OR_IMPORT -> consumers.linkOrImport();
+            case COMMIT_ANY_OFFSET -> consumers.commitAnyOffset();
             case SET_POLICY -> operator.setPolicy();
             case PURGE -> operator.purge();
             case DISCARD_SCHEDULED -> operator.discardScheduled();
@@ -144,7 +153,11 @@ class RetentionModelTest {
             case DELETE_TOPIC -> operator.deleteTopic();
             case UNDELETE_TOPIC -> operator.undeleteTopic();
             case DELETE_READER -> operator.deleteReader();
-            case FAIL_OVER -> operator.failOver();
+            case FAIL_OVER -> placement.failOver();
+            case STOP_BROKER_GROUP -> placement.stopBrokerGroup();
+            case START_BROKER_GROUP -> placement.startBrokerGroup();
+            case REMOVE_BROKER_GROUP -> placement.removeBrokerGroup();
+            case MOVE_TOPIC -> placement.moveTopic();
             case CHANGE_FOREIGN_FILES -> operator.changeForeignFiles();
             case JUMP_CLOCK -> operator.jumpClock();
             case FOLLOW_ADVICE -> operator.followAdvice();

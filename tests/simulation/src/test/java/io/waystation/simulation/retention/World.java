@@ -1,18 +1,26 @@
 package io.waystation.simulation.retention;
 
-import io.waystation.broker.group.readers.AnnouncedReaders;
+import io.waystation.broker.group.readers.Peers;
+import io.waystation.broker.group.readers.TopicReader;
 import io.waystation.broker.memory.StepEnvironment;
+import io.waystation.spi.GroupName;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The broker groups of one run, their model, and the virtual time that they share. */
 final class World {
     static final List<String> TOPICS = List.of("payments", "payouts", "logs");
     static final List<String> READERS = List.of("first", "second", "popping");
+    static final String RETRYING = "first";
     static final String DEAD_LETTERS = "%DLQ%first";
     static final String RETRIES = "%RETRY%first";
 
@@ -25,15 +33,58 @@ final class World {
     final Map<String, Long> deletedMs = new HashMap<>();
 
     private final StepEnvironment clock = new StepEnvironment();
-    private final AnnouncedReaders announced = new AnnouncedReaders(clock);
 
     World() {
         addBroker();
     }
 
     ModelledBroker addBroker() {
-        brokers.add(new ModelledBroker(brokers.size(), model, announced, clock.wallMs()));
+        brokers.add(new ModelledBroker(brokers.size(), this));
         return brokers.getLast();
+    }
+
+    List<ModelledBroker> running() {
+        return brokers.stream().filter(broker -> broker.isUp).toList();
+    }
+
+    /** Returns the numbers of the broker groups that are down, and have not been removed. */
+    Set<Integer> silent() {
+        return brokers.stream()
+                .filter(broker -> !broker.isUp && !broker.isRemoved)
+                .map(broker -> broker.number)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    Peers peersOf(ModelledBroker self) {
+        return new Peers() {
+            @Override
+            public List<GroupName> groups() {
+                return brokers.stream()
+                        .filter(each -> !each.isRemoved)
+                        .map(ModelledBroker::name)
+                        .toList();
+            }
+
+            @Override
+            public void announce(List<TopicReader> readers, boolean isComplete) {
+                running().forEach(each -> each.announced.add(self.name(), readers, isComplete));
+            }
+
+            @Override
+            public void ask(GroupName group) {
+                running().stream()
+                        .filter(each -> each.name().equals(group))
+                        .forEach(each -> each.group.engine.readers().repeat());
+            }
+        };
+    }
+
+    /** Returns when a reader that starts now must have offsets in every broker group. */
+    long settlesAtMs(String reader, String topic) {
+        return Stream.of(reader, topic)
+                .filter(deletedMs::containsKey)
+                .mapToLong(name -> deletedMs.get(name) + Model.RECREATED_SETTLING_MS)
+                .reduce(model.nowMs + Model.SETTLING_MS, Math::max);
     }
 
     long wallMs() {
@@ -60,19 +111,29 @@ final class World {
     void leap(long ms) {
         model.nowMs += ms;
         clock.advanceMs(ms);
-        for (ModelledBroker broker : brokers) {
+        for (ModelledBroker broker : running()) {
             broker.group.environment.advanceMs(ms);
             broker.group.executor.run();
         }
     }
 
     void observe() {
-        brokers.forEach(ModelledBroker::observe);
+        running().forEach(ModelledBroker::observe);
     }
 
-    void checkRecords() {
-        for (ModelledBroker broker : brokers) {
+    /** Ends a step with enough time for the running broker groups to hear from each other. */
+    void settle() {
+        advance(11_000);
+        List<Integer> up = running().stream().map(broker -> broker.number).toList();
+        for (Model.Topic topic : model.topics.values()) {
+            up.forEach(broker -> topic.awaited.getOrDefault(broker, new TreeSet<>()).removeAll(up));
+            topic.readers.values().stream()
+                    .filter(reader -> !topic.isDeleted && !Collections.disjoint(reader.homes, up))
+                    .forEach(reader -> reader.told.addAll(up));
+        }
+        for (ModelledBroker broker : running()) {
             model.topics.keySet().forEach(broker::checkRecords);
+            model.topics.values().forEach(broker::checkWaiting);
             broker.group.drainEvents();
         }
     }
