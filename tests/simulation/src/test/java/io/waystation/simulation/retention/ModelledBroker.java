@@ -81,6 +81,7 @@ final class ModelledBroker {
     void restart() {
         start(group.store.withLogOnly());
         world.running().forEach(each -> each.group.engine.readers().repeat());
+        world.endWaits();
     }
 
     private void start(MemoryGroupStore store) {

@@ -121,12 +121,30 @@ final class World {
         running().forEach(ModelledBroker::observe);
     }
 
+    /** A topic may stop waiting for a group that is back, but only once it knows its readers. */
+    void endWaits() {
+        for (Model.Topic topic : model.topics.values()) {
+            for (ModelledBroker waiting : running()) {
+                running().forEach(other -> endWait(topic, waiting.number, other.number));
+            }
+        }
+    }
+
+    private static void endWait(Model.Topic topic, int waiting, int other) {
+        if (topic.waitsIn(waiting)
+                && topic.awaited.get(waiting).remove(other)
+                && !topic.isDeleted) {
+            topic.readers.values().stream()
+                    .filter(reader -> reader.homes.contains(other))
+                    .forEach(reader -> reader.told.add(waiting));
+        }
+    }
+
     /** Ends a step with enough time for the running broker groups to hear from each other. */
     void settle() {
         advance(11_000);
         List<Integer> up = running().stream().map(broker -> broker.number).toList();
         for (Model.Topic topic : model.topics.values()) {
-            up.forEach(broker -> topic.awaited.getOrDefault(broker, new TreeSet<>()).removeAll(up));
             topic.readers.values().stream()
                     .filter(reader -> !topic.isDeleted && !Collections.disjoint(reader.homes, up))
                     .forEach(reader -> reader.told.addAll(up));

@@ -3,6 +3,7 @@ package io.waystation.broker.group.readers;
 import io.waystation.broker.group.command.CommandDispatcher;
 import io.waystation.broker.group.command.Refusal;
 import io.waystation.broker.group.feature.GroupFeature;
+import io.waystation.broker.group.format.Names;
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.metadata.Newcomers;
 import io.waystation.broker.group.metadata.OffsetWriter;
@@ -57,7 +58,7 @@ public final class StartOffsets implements GroupFeature {
         }
         QueueIndex queue = view.queue(topic, id);
         boolean isReader = view.queues().isReader(group, topic);
-        if (!isReader) {
+        if (!isReader && Names.isLegalGroup(group)) {
             newcomers.arrived(group, topic, view.appliedPosition());
         }
         boolean mayChoose =
@@ -69,7 +70,8 @@ public final class StartOffsets implements GroupFeature {
 
     /** Records a pull's offset as the group's start, if the client was left to choose one. */
     public void pulled(String group, TopicSettings topic, int id, long offset) {
-        if (newcomers.pulled(group, topic.queue(id), offset)) {
+        long start = Math.min(offset, view.queue(topic, id).nextOffset());
+        if (newcomers.pulled(group, topic.queue(id), start)) {
             dispatcher.post(() -> offsets.recordStarts(group, topic), _ -> {});
         }
     }

@@ -1,0 +1,104 @@
+package io.waystation.broker.node;
+
+import static io.waystation.broker.node.BrokerFixture.assertCode;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.waystation.broker.group.command.Completion;
+import io.waystation.broker.group.command.Refusal;
+import io.waystation.wire.RemotingCommand;
+import io.waystation.wire.RequestCode;
+import io.waystation.wire.ResponseCode;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The requests with which RocketMQ's pull and lite pull consumers find their start. Each of two
+ * queues has lost its first message, and has the one at offset 1.
+ */
+final class ReaderStartTest {
+    @RegisterExtension final BrokerFixture fixture = new BrokerFixture();
+    private final BrokerFixture.Client client = fixture.client();
+
+    @BeforeEach
+    void loseTheFirstMessages() throws Exception {
+        sendToBoth();
+        CompletableFuture<Boolean> trimmed = new CompletableFuture<>();
+        Completion completion =
+                new Completion() {
+                    @Override
+                    public void committed() {
+                        trimmed.complete(true);
+                    }
+
+                    @Override
+                    public void refused(Refusal refusal) {
+                        trimmed.completeExceptionally(new AssertionError(refusal));
+                    }
+                };
+        fixture.broker.engine().retention().trim(Long.MAX_VALUE, completion);
+        trimmed.get(BrokerFixture.WAIT_S, TimeUnit.SECONDS);
+        sendToBoth();
+    }
+
+    @Test
+    void aGroupThatHasCommittedInOneQueueStartsTheOtherAtItsFirstMessage() throws Exception {
+        commitInFirstQueue();
+        assertEquals(1, startOfSecondQueue());
+    }
+
+    @Test
+    void aGroupContinuesWhereItFirstPulledAQueueInWhichItNeverCommitted() throws Exception {
+        assertCode(ResponseCode.QUERY_NOT_FOUND, client.call(query()));
+        assertCode(ResponseCode.PULL_NOT_FOUND, client.call(BrokerFixture.pull("g", "T", 1, 2)));
+        commitInFirstQueue();
+        sendToBoth();
+        assertEquals(2, startOfSecondQueue());
+    }
+
+    @Test
+    void aResetThatIsNotForcedSkipsNothingInAQueueWithoutAnOffset() throws Exception {
+        commitInFirstQueue();
+        RemotingCommand reset =
+                RemotingCommand.request(RequestCode.INVOKE_BROKER_TO_RESET_OFFSET)
+                        .add("topic", "T")
+                        .add("group", "g")
+                        .add("timestamp", -1)
+                        .add("isForce", false);
+        assertCode(0, client.call(reset));
+        assertEquals(1, startOfSecondQueue());
+    }
+
+    private void sendToBoth() throws Exception {
+        assertCode(0, client.call(BrokerFixture.send("T", 0, "m", "")));
+        assertCode(0, client.call(BrokerFixture.send("T", 1, "m", "")));
+    }
+
+    private void commitInFirstQueue() throws Exception {
+        RemotingCommand commit =
+                RemotingCommand.request(RequestCode.UPDATE_CONSUMER_OFFSET)
+                        .add("consumerGroup", "g")
+                        .add("topic", "T")
+                        .add("queueId", 0)
+                        .add("commitOffset", 2);
+        assertCode(0, client.call(commit));
+    }
+
+    private long startOfSecondQueue() throws Exception {
+        RemotingCommand response = client.call(query());
+        assertCode(0, response);
+        return response.requiredLong("offset");
+    }
+
+    private static RemotingCommand query() {
+        return RemotingCommand.request(RequestCode.QUERY_CONSUMER_OFFSET)
+                .add("consumerGroup", "g")
+                .add("topic", "T")
+                .add("queueId", 1);
+    }
+}
