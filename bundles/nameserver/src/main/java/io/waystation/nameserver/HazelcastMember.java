@@ -72,6 +72,8 @@ final class HazelcastMember {
                     Map.entry("hazelcast.merge.first.run.delay.seconds", "2"),
                     Map.entry("hazelcast.merge.next.run.delay.seconds", "2"),
                     Map.entry("hazelcast.wait.seconds.before.join", "0"),
+                    // A new member also looks up the names again, so give up on a join early.
+                    Map.entry("hazelcast.max.join.seconds", "30"),
                     Map.entry("hazelcast.graceful.shutdown.max.wait", "3"),
                     Map.entry("hazelcast.partition.count", "31"),
                     Map.entry("hazelcast.operation.thread.count", "2"),

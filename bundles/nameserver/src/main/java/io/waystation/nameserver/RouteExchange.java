@@ -1,8 +1,9 @@
 package io.waystation.nameserver;
 
+import com.hazelcast.cluster.Cluster;
 import com.hazelcast.cluster.MembershipAdapter;
 import com.hazelcast.cluster.MembershipEvent;
-import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.core.LifecycleService;
 import com.hazelcast.topic.ITopic;
 
 import io.waystation.nameserver.SharedEntry.Replica;
@@ -70,8 +71,7 @@ final class RouteExchange implements RouteRegistry, AutoCloseable {
     private final NodeId node;
     private final Supplier<List<String>> members;
     private final @Nullable MemberConnections connections;
-    private final HazelcastInstance member;
-    private final ITopic<byte[]> routeTopic;
+    private final MemberSupervisor member;
     private final LocalRoutes localRoutes;
     private final BrokerFailureDetector failureDetector;
     private final ScheduledExecutorService thread;
@@ -94,7 +94,8 @@ final class RouteExchange implements RouteRegistry, AutoCloseable {
     private volatile Runnable disconnectClients = () -> {};
 
     /**
-     * Joins the other name servers, and blocks until it has joined a cluster or formed a new one.
+     * Joins the other name servers, and blocks as {@link MemberSupervisor#start} does. Until it has
+     * joined, only this node's routes are served.
      *
      * @param table the table from which this name server serves routes
      * @param failureDetector is notified of the received broker heartbeats and shutdowns
@@ -111,15 +112,18 @@ final class RouteExchange implements RouteRegistry, AutoCloseable {
         sentSequence = localRoutes.sequence();
         SecretHandshake handshake = options.handshake();
         connections = handshake == null ? null : new MemberConnections(handshake);
-        member = HazelcastMember.start(options, connections);
-        routeTopic = member.getTopic(HazelcastMember.ROUTES);
         thread =
                 Executors.newSingleThreadScheduledExecutor(
                         task -> Thread.ofPlatform().name("routes").daemon().unstarted(task));
-        routeTopic.addMessageListener(
-                message -> execute(() -> receive(message.getMessageObject())));
-        member.getCluster().addMembershipListener(new MembershipHandler());
+        member = new MemberSupervisor(options, connections, this::listen);
+        member.start();
         thread.scheduleWithFixedDelay(this::tick, 0, TICK_MS, TimeUnit.MILLISECONDS);
+    }
+
+    private void listen(Cluster cluster, ITopic<byte[]> routes) {
+        routes.addMessageListener(message -> execute(() -> receive(message.getMessageObject())));
+        cluster.addMembershipListener(new MembershipHandler());
+        execute(() -> resendsLeft = RESEND_TICKS);
     }
 
     /**
@@ -129,7 +133,7 @@ final class RouteExchange implements RouteRegistry, AutoCloseable {
      */
     void awaitInitialSync() {
         Set<NodeId> others =
-                member.getCluster().getMembers().stream()
+                member.members().stream()
                         .filter(other -> !other.localMember())
                         .map(other -> other.getAttribute(HazelcastMember.NODE_ATTRIBUTE))
                         .filter(Objects::nonNull)
@@ -252,7 +256,7 @@ final class RouteExchange implements RouteRegistry, AutoCloseable {
 
     /** Returns the number of currently reachable members, including this one. */
     int reachableMembers() {
-        return member.getCluster().getMembers().size();
+        return Math.max(1, member.members().size());
     }
 
     /** Returns how the open connections to the other name servers are protected. */
@@ -272,13 +276,13 @@ final class RouteExchange implements RouteRegistry, AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        member.shutdown();
+        member.stop(LifecycleService::shutdown);
     }
 
     /** Stops without notifying the other members, as in a process crash. For tests only. */
     void terminate() {
         thread.shutdownNow();
-        member.getLifecycleService().terminate();
+        member.stop(LifecycleService::terminate);
     }
 
     // The methods below run on the exchange thread.
@@ -324,7 +328,7 @@ final class RouteExchange implements RouteRegistry, AutoCloseable {
     }
 
     private void broadcast(SharedEntry entry) {
-        routeTopic.publish(entry.encode());
+        member.publish(entry.encode());
     }
 
     private void receive(byte[] value) {
