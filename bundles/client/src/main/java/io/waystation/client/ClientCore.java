@@ -76,7 +76,8 @@ final class ClientCore implements AutoCloseable {
                         membership.requests().on(RouteRequestHeader.CHANGED, this::routeChanged),
                         new RemotingOptions()
                                 .credentials(options.credentials())
-                                .tls(options.tls()));
+                                .tls(options.tls())
+                                .followDns(options.isOwnBrokersOnly()));
         Connections names =
                 new Connections(client, options, this::nameServerConnected, address -> {});
         brokers = new Connections(client, options, this::brokerConnected, this::brokerUnreachable);

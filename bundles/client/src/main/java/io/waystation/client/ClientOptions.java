@@ -151,7 +151,8 @@ public final class ClientOptions {
     /**
      * Sets whether routes omit the RocketMQ brokers that a migration adds, and give each master's
      * own address instead of its load balancer's; default false. It is meant for administration
-     * tools.
+     * tools, which must reach one particular broker. Connections therefore also close when the DNS
+     * record of their host changes.
      */
     public ClientOptions ownBrokersOnly(boolean on) {
         ownBrokersOnly = on;

@@ -116,6 +116,7 @@ public record NodeServices(
                         tls::isEnabled,
                         tls::isEnforced,
                         () -> access.certificates().clientContext(tls));
-        return new RemotingClient(threads.io(), handler, new RemotingOptions().tls(own));
+        return new RemotingClient(
+                threads.io(), handler, new RemotingOptions().tls(own).followDns(true));
     }
 }

@@ -78,7 +78,8 @@ final class MasterLink {
                                                         .access()
                                                         .certificates()
                                                         .clientContext(tls)))
-                        .credentials(setup.identity::credentials);
+                        .credentials(setup.identity::credentials)
+                        .followDns(true);
         new RemotingClient(IoThreads.of(setup.caller.loop()), this::serve, options)
                 .connect(Addresses.parse(address), CONNECT_MS)
                 .whenComplete(this::connected);

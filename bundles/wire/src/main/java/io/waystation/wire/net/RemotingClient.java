@@ -103,6 +103,9 @@ public final class RemotingClient implements AutoCloseable {
         Channel channel = connecting.channel();
         connecting.addListener(
                 connected -> {
+                    if (connected.isSuccess() && options.followsDns() && target.equals(address)) {
+                        DnsWatch.add(channel, target.getHostString());
+                    }
                     Future<?> handshake = channel.attr(HANDSHAKE).get();
                     if (connected.isSuccess() && handshake != null) {
                         handshake.addListener(

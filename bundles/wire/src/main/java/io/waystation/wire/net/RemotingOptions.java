@@ -38,6 +38,7 @@ public final class RemotingOptions {
     private UnaryOperator<Runnable> peerChanges = listener -> () -> {};
     private TlsOptions tls = TlsOptions.disabled();
     private Supplier<Optional<Credentials>> credentials = Optional::empty;
+    private boolean followsDns;
 
     /** Sets the maximum size of a received frame in bytes; default 16 MiB. */
     public RemotingOptions frameBytesMax(int bytes) {
@@ -123,6 +124,15 @@ public final class RemotingOptions {
         return this;
     }
 
+    /**
+     * Makes a client close a connection once its host name no longer resolves to the peer's
+     * address; default false. It checks every 5 s. Do not use it for names whose answers rotate.
+     */
+    public RemotingOptions followDns(boolean on) {
+        followsDns = on;
+        return this;
+    }
+
     /** Makes a server report the address of a relayed client as its connection's remote address. */
     public RemotingOptions relayKey(RelayKey key) {
         relayKey = key;
@@ -151,6 +161,10 @@ public final class RemotingOptions {
     public RemotingOptions healthCheck(HealthCheck check) {
         healthCheck = check;
         return this;
+    }
+
+    boolean followsDns() {
+        return followsDns;
     }
 
     @Nullable HealthCheck healthCheck() {

@@ -107,7 +107,7 @@ public final class Cluster implements AutoCloseable {
 
     /** Returns the TLS options and credentials for a connection of one's own to a broker. */
     public RemotingOptions remotingOptions() {
-        return new RemotingOptions().tls(clientTls()).credentials(keys);
+        return new RemotingOptions().tls(clientTls()).credentials(keys).followDns(true);
     }
 
     private TlsOptions clientTls() {

@@ -66,7 +66,8 @@ final class Prober implements AutoCloseable {
                 new RequestRouter(),
                 new RemotingOptions()
                         .tls(TlsOptions.dynamic(tls::isEnabled, tls::isEnforced, context))
-                        .credentials(access::own));
+                        .credentials(access::own)
+                        .followDns(true));
     }
 
     /** Probes this node's share of the given groups from now on, and returns its report. */
