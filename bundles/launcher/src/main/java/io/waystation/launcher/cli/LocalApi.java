@@ -38,7 +38,8 @@ public final class LocalApi {
         ApiClient.requireReady(url(home), home.data(), timeout);
     }
 
-    private static String url(Home home) throws IOException {
+    /** Returns the URL of the running node's API. */
+    public static String url(Home home) throws IOException {
         if (!NodeLock.isHeld(home.requireAccess())) {
             throw new StartException(
                     "No node is running in "

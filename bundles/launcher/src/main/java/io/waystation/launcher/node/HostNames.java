@@ -7,7 +7,10 @@ import io.waystation.launcher.home.StartException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
 import java.security.Security;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,7 +19,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Copes with DNS records that appear late or change, as those of containers do. Stateless. */
-final class HostNames {
+public final class HostNames {
     private static final Logger LOG = LoggerFactory.getLogger(HostNames.class);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
     private static final int POLLS_PER_WARNING = 60;
@@ -30,13 +33,24 @@ final class HostNames {
      * Shortens the JVM's DNS cache, unless the operator has configured it. Call it before the first
      * lookup.
      */
-    static void shortenCache() {
+    public static void shortenCache() {
         if (Security.getProperty("networkaddress.cache.ttl") == null
                 && System.getProperty("sun.net.inetaddr.ttl") == null) {
             Security.setProperty("networkaddress.cache.ttl", "2");
             Security.setProperty("networkaddress.cache.negative.ttl", "1");
             // A failing DNS server is bridged for as long as the JVM's default cache would.
             Security.setProperty("networkaddress.cache.stale.ttl", "30");
+        }
+    }
+
+    /** Returns whether a name resolves to an address of this machine. Blocks for the lookup. */
+    public static boolean isLocal(String host) {
+        try {
+            InetAddress address = InetAddress.getByName(host);
+            return address.isLoopbackAddress()
+                    || NetworkInterface.getByInetAddress(address) != null;
+        } catch (IOException unknown) {
+            return false;
         }
     }
 

@@ -75,7 +75,8 @@ final class PodClusterTest {
         }
         long dueNs = System.nanoTime() + DNS_DELAY.toNanos();
         for (String name : NAMES) {
-            pods.await(() -> pods.output(name).contains("answers at the address of"));
+            // The set-up is the last part of a start that meets the outdated records.
+            pods.await(() -> pods.output(name).contains("to lead to this node"));
         }
         pods.await(
                 () -> {

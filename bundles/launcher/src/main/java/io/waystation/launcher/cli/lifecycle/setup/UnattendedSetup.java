@@ -12,12 +12,14 @@ import io.waystation.launcher.home.Home;
 import io.waystation.launcher.home.Logging;
 import io.waystation.launcher.home.NodeLock;
 import io.waystation.launcher.home.StartException;
+import io.waystation.launcher.node.HostNames;
 import io.waystation.launcher.node.NodeState;
 import io.waystation.launcherapi.PendingSetup;
 
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -79,7 +81,7 @@ final class UnattendedSetup {
         String node = awaitReady(null).node();
         FileTime readySince = Files.getLastModifiedTime(NodeState.file(home));
         Map<String, String> request = answers.nodeRequest();
-        try (ApiClient client = LocalApi.connect(home, timeout)) {
+        try (ApiClient client = connectWhenNameLeadsHere()) {
             JsonNode changes = preview(client, request);
             persist(() -> createAdministrator(client, answers.values()));
             if (changes == null || changes.isEmpty()) {
@@ -102,6 +104,28 @@ final class UnattendedSetup {
             }
         }
         System.out.println("Node " + node + " is set up.");
+    }
+
+    /** Signs in, and tries again while the node's name may still have a former pod's address. */
+    private ApiClient connectWhenNameLeadsHere() throws IOException {
+        HostNames.shortenCache();
+        long startNs = System.nanoTime();
+        for (boolean isFirst = true; ; isFirst = false) {
+            String host = URI.create(LocalApi.url(home)).getHost();
+            boolean mayBeOutdated = host != null && !HostNames.isLocal(host);
+            try {
+                return LocalApi.connect(home, timeout);
+            } catch (ApiException e) {
+                if (!mayBeOutdated || System.nanoTime() - startNs > timeout.toNanos()) {
+                    throw e;
+                }
+                if (isFirst) {
+                    System.out.println(
+                            "Waiting for " + host + " to lead to this node: " + e.getMessage());
+                }
+                LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
+            }
+        }
     }
 
     /**
