@@ -189,7 +189,7 @@ public final class GroupCalls {
                 CodedMessage.of(
                         "CHANGE_INCOMPLETE",
                         "The change is done in {0}, but has failed in broker group {1}. Repeat it"
-                            + " to complete it. The cause: {2}",
+                                + " to complete it. The cause: {2}",
                         String.join(", ", done),
                         failed,
                         cause.codedMessage()),

@@ -48,7 +48,7 @@ final class SelectionTest {
     @CsvSource({
         VIEW + ", console console-cluster",
         "webapp/src/main/java/io/waystation/webapp/ui/recovery/backup/BackupsView.java, backup"
-            + " console console-cluster",
+                + " console console-cluster",
         "unknown/File.java, backup console console-cluster packages recovery short sites",
         "tests/qualify.new, backup console console-cluster packages recovery short sites",
         "bundles/raft/pom.xml, backup console console-cluster recovery short sites",

@@ -320,11 +320,6 @@ class LayersTest {
         return DOMAINS.indexOf(name.replaceFirst("io\\.waystation\\.management\\.(\\w+).*", "$1"));
     }
 
-    /**
-     * Files must be replaced through the SPI's durable file operations, not with {@code
-     * Files.move}. The journal is exempt because it has its own file layer for power-cut tests. The
-     * clients are exempt because they run on Java 8 and cannot use the SPI.
-     */
     /** The name server's list omits the groups that are down, and so makes them seem empty. */
     @ArchTest
     static final ArchRule onlyGroupCallsListsTheBrokerGroups =
@@ -353,6 +348,11 @@ class LayersTest {
                                                     && Set.of("brokers", "masters")
                                                             .contains(access.getName())));
 
+    /**
+     * Files must be replaced through the SPI's durable file operations, not with {@code
+     * Files.move}. The journal is exempt because it has its own file layer for power-cut tests. The
+     * clients are exempt because they run on Java 8 and cannot use the SPI.
+     */
     @ArchTest
     static final ArchRule filesAreReplacedThroughDurableFiles =
             noClasses()

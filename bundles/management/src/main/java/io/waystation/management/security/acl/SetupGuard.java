@@ -125,7 +125,7 @@ final class SetupGuard {
                         ? "This node refuses clients until its set-up from the environment has"
                                 + " succeeded; see the node's output"
                         : "This node refuses clients, because its set-up from the environment has"
-                              + " failed: "
+                                + " failed: "
                                 + cause);
     }
 
