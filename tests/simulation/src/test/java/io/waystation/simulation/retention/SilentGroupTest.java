@@ -24,15 +24,12 @@ import java.util.OptionalLong;
 final class SilentGroupTest {
     private static final String HELD = "Topic orders keeps its consumed messages";
 
-    private static final Map<String, String> SLOW_DETECTION =
-            Map.of("cluster.failureDetectionMs", "5000");
-
     @TempDir Path directory;
 
     @Test
     void theReadersOfASilentGroupSurviveARestartAndANewTopicWaitsForIt() throws Exception {
-        try (EmbeddedCluster cluster =
-                new EmbeddedCluster(directory, Shape.LISTED, 3, SLOW_DETECTION)) {
+        try (EmbeddedCluster cluster = new EmbeddedCluster(directory, Shape.LISTED, 3, Map.of())) {
+            cluster.detectFailuresSlowly();
             cluster.admin()
                     .post(
                             "/broker-groups/g2/create",
