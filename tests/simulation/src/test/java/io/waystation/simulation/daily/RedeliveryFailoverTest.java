@@ -137,7 +137,7 @@ final class RedeliveryFailoverTest {
                                     .equals(
                                             List.of(
                                                     new DeadLetters.GroupCount(
-                                                            "billing", COUNT, COUNT)));
+                                                            "billing", COUNT, COUNT, true)));
                         });
             }
 
