@@ -1,11 +1,14 @@
 package io.waystation.simulation.retention;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.waystation.client.ClientOptions;
 import io.waystation.client.Waystation;
+import io.waystation.simulation.cluster.RawClient;
 import io.waystation.simulation.embedded.EmbeddedCluster;
 import io.waystation.simulation.embedded.EmbeddedCluster.Shape;
+import io.waystation.wire.ResponseCode;
 import io.waystation.wire.body.MessageQueue;
 import io.waystation.wire.body.TopicConfig;
 
@@ -69,6 +72,16 @@ final class SilentGroupTest {
             cluster.await(
                     "the announcement",
                     () -> client.puller("offline").committed(queue("shared", "g1")).isPresent());
+            try (RawClient raw = new RawClient(cluster.master(), 20_000)) {
+                assertEquals(ResponseCode.SUCCESS, raw.sendToQueue("shared", 0, "m").code());
+            }
+            client.puller("offline").commit(queue("shared", "g1"), 1);
+            // A consumed message counts as unread until g2 has answered for the new topic.
+            cluster.await(
+                    "the first answer",
+                    () ->
+                            cluster.admin().get("/topics/shared/purge").required("unread").asLong()
+                                    == 0);
         }
     }
 
