@@ -1,5 +1,8 @@
 package io.waystation.management.messaging;
 
+import java.util.Collections;
+import io.waystation.wire.body.MessageQueue;
+import io.waystation.client.Puller;
 import io.waystation.client.Admin;
 import io.waystation.client.GroupTopics;
 import io.waystation.client.WaystationException;
@@ -33,6 +36,7 @@ final class TopicAssignment {
     /** RocketMQ's consumers refresh their routes every 30 s, and then rebalance within 20 s. */
     private static final long CONSUMER_MEMORY_MS = TimeUnit.MINUTES.toMillis(1);
 
+    private final Cluster cluster;
     private final Admin admin;
     private final RemovalObstacles obstacles;
     private final Set<String> desired;
@@ -53,6 +57,7 @@ final class TopicAssignment {
      * @throws WaystationException if a broker group is unknown, because it may have any topic
      */
     TopicAssignment(Cluster cluster, Set<String> desired, Predicate<Resource> isVisible) {
+        this.cluster = cluster;
         admin = cluster.completeAdmin();
         groups = admin.brokerGroups().requireAll();
         obstacles =
@@ -245,9 +250,36 @@ final class TopicAssignment {
         topics.put(permitted(settings, settings.perm() & ~QueueData.PERM_WRITE));
         String left = describeUnconsumed(move);
         if (left.isEmpty()) {
+            keepReaders(move.topic(), move.group());
             topics.delete(move.topic());
         }
         return move.withObstacle(left);
+    }
+
+    /**
+     * Gives offsets in the remaining groups to a consumer group that has some only in the one that
+     * the topic leaves. The brokers do that too, but only once a reader is a minute old.
+     */
+    private void keepReaders(String topic, String leaving) {
+        for (String consumer : admin.consumerGroups(topic)) {
+            Set<String> hosts =
+                    admin.progress(consumer).keySet().stream()
+                            .filter(queue -> queue.topic().equals(topic))
+                            .map(MessageQueue::brokerName)
+                            .collect(Collectors.toSet());
+            if (hosts.contains(leaving) && Collections.disjoint(hosts, desired)) {
+                startAtFirst(consumer, topic);
+            }
+        }
+    }
+
+    private void startAtFirst(String consumer, String topic) {
+        Puller puller = cluster.client().puller(consumer);
+        for (MessageQueue queue : puller.queues(topic)) {
+            if (desired.contains(queue.brokerName())) {
+                puller.commit(queue, puller.minOffset(queue));
+            }
+        }
     }
 
     private static TopicConfig permitted(TopicConfig settings, int permissions) {

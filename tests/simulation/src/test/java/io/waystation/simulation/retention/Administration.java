@@ -283,7 +283,19 @@ record Administration(World world, Random random) {
     /** Does what the alarms about refused sends advise, which must end them. */
     void followAdvice() {
         ModelledBroker broker = pick(random, world.running());
-        for (ReplicaAlarm alarm : alarms(broker)) {
+        List<String> followed = follow(broker);
+        List<ReplicaAlarm> left = alarms(broker);
+        // An alarm may have been about to be raised, and then has advice of its own.
+        if (!left.isEmpty() && left.stream().noneMatch(alarm -> followed.contains(alarm.kind()))) {
+            follow(broker);
+        }
+        assertEquals(List.of(), alarms(broker));
+    }
+
+    /** Returns the kinds of the alarms whose advice was followed. */
+    private List<String> follow(ModelledBroker broker) {
+        List<ReplicaAlarm> raised = alarms(broker);
+        for (ReplicaAlarm alarm : raised) {
             switch (alarm.kind()) {
                 case "TOPIC_QUOTA_REACHED" ->
                         List.of(alarm.subject(), World.RETRIES, World.DEAD_LETTERS)
@@ -298,7 +310,7 @@ record Administration(World world, Random random) {
             }
         }
         world.advance(90_000);
-        assertEquals(List.of(), alarms(broker));
+        return raised.stream().map(ReplicaAlarm::kind).toList();
     }
 
     private void empty(ModelledBroker broker, String topic) {

@@ -23,9 +23,12 @@ record Placement(World world, Random random) {
         }
     }
 
+    /** A long downtime pauses the age limits. The model has no pause, so the operator ends it. */
     void startBrokerGroup() {
         if (!world.silent().isEmpty()) {
-            world.brokers.get(pick(random, List.copyOf(world.silent()))).restart();
+            ModelledBroker broker = world.brokers.get(pick(random, List.copyOf(world.silent())));
+            broker.restart();
+            broker.group.engine.retention().resume(broker.group.completion(""));
         }
     }
 

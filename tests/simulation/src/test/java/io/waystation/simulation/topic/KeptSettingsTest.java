@@ -2,6 +2,9 @@ package io.waystation.simulation.topic;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.util.Set;
+import java.util.Optional;
+import io.waystation.wire.body.MessageQueue;
 import io.waystation.client.ClientOptions;
 import io.waystation.client.Message;
 import io.waystation.client.Producer;
@@ -146,6 +149,21 @@ final class KeptSettingsTest {
                 List.of("2/2 perm=4 {}", "16/16 perm=6 ordered {local.first=true}"),
                 topic("moved"));
         assertEquals(1, client.admin().topicsOf("g1").find("moved").orElseThrow().topicSysFlag());
+    }
+
+    @Test
+    void aMoveKeepsAReaderThatHasJustStartedInTheGroupThatIsLeft() throws IOException {
+        run("topic", "create", "leaving", "--queues", "1", "--groups", "g1,g2");
+        try (Producer producer = client.producer(ProducerOptions.group("shop"))) {
+            producer.send(Message.of("leaving", "m"));
+            producer.send(Message.of("leaving", "m"));
+        }
+        client.puller("newcomer").commit(new MessageQueue("leaving", "g2", 0), 1);
+
+        cluster.admin().post("/topics/leaving/spread", Map.of("groups", "g1"));
+
+        assertEquals(Optional.empty(), client.admin().topicsOf("g2").find("leaving"));
+        assertEquals(Set.of("newcomer"), client.admin().consumerGroups("leaving"));
     }
 
     @Test
