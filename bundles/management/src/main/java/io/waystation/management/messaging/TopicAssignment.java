@@ -1,10 +1,8 @@
 package io.waystation.management.messaging;
 
-import java.util.Collections;
-import io.waystation.wire.body.MessageQueue;
-import io.waystation.client.Puller;
 import io.waystation.client.Admin;
 import io.waystation.client.GroupTopics;
+import io.waystation.client.Puller;
 import io.waystation.client.WaystationException;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
@@ -13,9 +11,11 @@ import io.waystation.management.Resource;
 import io.waystation.management.core.connect.Cluster;
 import io.waystation.management.messaging.TopicMove.Kind;
 import io.waystation.wire.ResponseCode;
+import io.waystation.wire.body.MessageQueue;
 import io.waystation.wire.body.QueueData;
 import io.waystation.wire.body.TopicConfig;
 
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

@@ -334,9 +334,9 @@ class LayersTest {
                             "io.waystation.bridge..",
                             "io.waystation.migration..")
                     .and()
-                    // These read RocketMQ's brokers, or check what a name server tells clients.
+                    // These read RocketMQ's brokers, send heartbeats, or check a name server.
                     .haveNameNotMatching(
-                            ".*\\.(GroupCalls|NameServers|RouteProbe|remote\\.Brokers|SourceRoutes)(\\$.*)?")
+                            ".*\\.(GroupCalls|NameServers|Membership|RouteProbe|remote\\.Brokers|SourceRoutes)(\\$.*)?")
                     .should()
                     .accessTargetWhere(
                             DescribedPredicate.describe(
