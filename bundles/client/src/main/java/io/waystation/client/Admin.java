@@ -14,7 +14,6 @@ import io.waystation.wire.body.SubscriptionGroupConfig;
 import io.waystation.wire.body.TextTable;
 import io.waystation.wire.body.TopicConfig;
 import io.waystation.wire.body.TopicOffset;
-import io.waystation.wire.header.SettingsVersion;
 import io.waystation.wire.jms.JmsCommand;
 import io.waystation.wire.jms.JmsField;
 import io.waystation.wire.jms.JmsFields;
@@ -26,7 +25,6 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Collection;
 import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -254,33 +252,7 @@ public final class Admin {
      * @return the new snapshot, or {@code known} if nothing has changed
      */
     public Settings<TopicConfig> topicSettings(Settings<TopicConfig> known) {
-        return refreshSettings(known, RequestCode.GET_ALL_TOPIC_CONFIG, TopicConfig::decodeTable);
-    }
-
-    private <T> Settings<T> refreshSettings(
-            Settings<T> known, int code, Function<byte[], Map<String, T>> decoder) {
-        Map<String, Settings.Table<T>> tables = new LinkedHashMap<>();
-        groups.query(group -> fetchSettings(group.master(), known, code, decoder))
-                .values()
-                .forEach(tables::putAll);
-        return known.consistsOf(tables) ? known : new Settings<>(tables);
-    }
-
-    private <T> Map<String, Settings.Table<T>> fetchSettings(
-            String address, Settings<T> known, int code, Function<byte[], Map<String, T>> decoder) {
-        Settings.Table<T> cached = known.of(address);
-        return Collections.singletonMap(
-                address,
-                invoke(
-                        address,
-                        request(code).add(SettingsVersion.KNOWN, cached.version),
-                        response -> {
-                            long version = response.optionalLong(SettingsVersion.NOW, -1);
-                            return version >= 0 && version == cached.version
-                                    ? cached
-                                    : new Settings.Table<>(
-                                            version, decoder.apply(response.bodyBytes()));
-                        }));
+        return known.refresh(this, RequestCode.GET_ALL_TOPIC_CONFIG, TopicConfig::decodeTable);
     }
 
     /**
@@ -400,8 +372,8 @@ public final class Admin {
      * whose settings have not changed.
      */
     public Settings<SubscriptionGroupConfig> groups(Settings<SubscriptionGroupConfig> known) {
-        return refreshSettings(
-                known,
+        return known.refresh(
+                this,
                 RequestCode.GET_ALL_SUBSCRIPTIONGROUP_CONFIG,
                 SubscriptionGroupConfig::decodeTable);
     }

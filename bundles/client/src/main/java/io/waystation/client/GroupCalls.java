@@ -165,14 +165,16 @@ public final class GroupCalls {
         }
     }
 
+    static Function<GroupTopics, Boolean> confirming(Consumer<GroupTopics> step) {
+        return master -> {
+            step.accept(master);
+            return true;
+        };
+    }
+
     private void changeOne(String group, Consumer<GroupTopics> step) {
-        Function<GroupTopics, Boolean> request =
-                master -> {
-                    step.accept(master);
-                    return true;
-                };
         WaystationException failure =
-                new Round<>(Collections.singleton(group), request, Wait.WHILE_UNAVAILABLE)
+                new Round<>(Collections.singleton(group), confirming(step), Wait.WHILE_UNAVAILABLE)
                         .run()
                         .failures()
                         .get(group);

@@ -1,8 +1,11 @@
 package io.waystation.client;
 
+import io.waystation.wire.header.SettingsVersion;
+
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Function;
 
 /**
  * A versioned snapshot of the settings of all topics or consumer groups, which can be refreshed
@@ -55,15 +58,35 @@ public final class Settings<T> {
         return Collections.unmodifiableMap(of(master).entries);
     }
 
-    Table<T> of(String master) {
+    private Table<T> of(String master) {
         return byMaster.getOrDefault(master, new Table<>(-1, Collections.emptyMap()));
     }
 
-    /**
-     * Returns whether this snapshot consists of exactly the given settings tables, which are keyed
-     * by master address.
-     */
-    boolean consistsOf(Map<String, Table<T>> tables) {
-        return byMaster.equals(tables);
+    /** Asks every master for its changes, and returns this snapshot if there are none. Blocks. */
+    Settings<T> refresh(Admin admin, int code, Function<byte[], Map<String, T>> decoder) {
+        Map<String, Table<T>> tables = new LinkedHashMap<>();
+        admin.brokerGroups()
+                .query(
+                        group ->
+                                Collections.singletonMap(
+                                        group.master(),
+                                        fetch(admin, group.master(), code, decoder)))
+                .values()
+                .forEach(tables::putAll);
+        return byMaster.equals(tables) ? this : new Settings<>(tables);
+    }
+
+    private Table<T> fetch(
+            Admin admin, String master, int code, Function<byte[], Map<String, T>> decoder) {
+        Table<T> cached = of(master);
+        return admin.invoke(
+                master,
+                Admin.request(code).add(SettingsVersion.KNOWN, cached.version),
+                response -> {
+                    long version = response.optionalLong(SettingsVersion.NOW, -1);
+                    return version >= 0 && version == cached.version
+                            ? cached
+                            : new Table<>(version, decoder.apply(response.bodyBytes()));
+                });
     }
 }

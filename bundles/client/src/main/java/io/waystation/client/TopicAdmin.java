@@ -29,6 +29,7 @@ import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
@@ -121,16 +122,20 @@ final class TopicAdmin {
         Map<String, TopicConfig> planned = new TreeMap<>();
         targets.forEach(group -> planned.put(group, desired.apply(group)));
         List<TopicConfig> stored = new ArrayList<>();
-        admin.brokerGroups()
-                .change(
-                        targets,
-                        group -> {
-                            TopicConfig settings =
-                                    Objects.requireNonNull(planned.get(group.name()));
-                            if (put(group, settings, current.get(group.name()), avoidsWeaker)) {
-                                stored.add(settings);
-                            }
-                        });
+        Consumer<GroupTopics> step =
+                group -> {
+                    TopicConfig settings = Objects.requireNonNull(planned.get(group.name()));
+                    if (put(group, settings, current.get(group.name()), avoidsWeaker)) {
+                        stored.add(settings);
+                    }
+                };
+        GroupCalls groups = admin.brokerGroups();
+        if (avoidsWeaker && current.isEmpty() && targets.size() > 1) {
+            // A group that cannot write must not keep a new topic from the others.
+            groups.known(groups.await(targets, GroupCalls.confirming(step)));
+        } else {
+            groups.change(targets, step);
+        }
         return stored;
     }
 

@@ -2,6 +2,7 @@ package io.waystation.management.messaging;
 
 import io.waystation.client.Admin;
 import io.waystation.client.Puller;
+import io.waystation.client.Settings;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
@@ -26,6 +27,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -218,11 +220,28 @@ public final class ConsumerGroups {
                             SubscriptionGroupConfig config =
                                     settings.applyTo(new SubscriptionGroupConfig(group, 0));
                             cluster.awaitMasters();
-                            if (exists(group)) {
+                            if (exists(group) && !isHalfCreated(config)) {
                                 throw Rejection.ALREADY_EXISTS.exception(group);
                             }
                             cluster.admin().putGroup(config);
                         });
+    }
+
+    /**
+     * Returns whether some broker groups have a consumer group as desired, and the others lack it.
+     */
+    private boolean isHalfCreated(SubscriptionGroupConfig desired) {
+        Settings<SubscriptionGroupConfig> all = cluster.admin().groups(Settings.unknown());
+        Set<Optional<ConsumerGroup>> found =
+                cluster.awaitMasters().values().stream()
+                        .map(
+                                host ->
+                                        Optional.ofNullable(
+                                                        all.at(host.master())
+                                                                .get(desired.groupName()))
+                                                .map(ConsumerGroup::of))
+                        .collect(Collectors.toSet());
+        return found.equals(Set.of(Optional.of(ConsumerGroup.of(desired)), Optional.empty()));
     }
 
     /**

@@ -152,11 +152,26 @@ public final class Topics {
                             if (groups.isEmpty()) {
                                 cluster.awaitMasters();
                             }
-                            if (current(topic.name()).isPresent()) {
+                            if (current(topic.name()).isPresent()
+                                    && !isHalfCreated(topic, groups)) {
                                 throw Rejection.ALREADY_EXISTS.exception(topic.name());
                             }
                             cluster.admin().putTopic(config(topic), groups);
                         });
+    }
+
+    /** Returns whether an equal request has reached only some of the groups that it names. */
+    private boolean isHalfCreated(Topic topic, Set<String> groups) {
+        if (groups.isEmpty()) {
+            return false;
+        }
+        Set<Optional<Topic>> found =
+                Set.copyOf(
+                        cluster.brokerGroups()
+                                .await(groups, group -> group.find(topic.name()).map(Topic::of))
+                                .responses()
+                                .values());
+        return found.equals(Set.of(Optional.of(topic), Optional.empty()));
     }
 
     /** Returns the messages that consumers cannot reach with each broker group's own settings. */

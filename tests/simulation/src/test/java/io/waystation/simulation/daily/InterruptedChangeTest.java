@@ -72,11 +72,22 @@ final class InterruptedChangeTest {
                         .getMessage();
         assertTrue(error.contains("done in g1, but has failed in broker group g2"), error);
         assertEquals(List.of(0, 8), writeQueues());
+        Map<String, String> topic = Map.of("name", "refunds", "groups", "g1,g2");
+        Map<String, String> group = Map.of("name", "billing");
+        assertThrows(NodeApi.Refused.class, () -> api.post("/topics", topic));
+        assertThrows(NodeApi.Refused.class, () -> api.post("/groups", group));
+        NodeApi.Response created = api.exchange("POST", "/topics", Map.of(), "{\"name\": \"new\"}");
+        assertEquals("g2", created.headers().get("X-Unknown-Broker-Groups"), created.toString());
 
         cluster.start(2);
         awaitInSync(2);
         api.post("/topics/orders", drain);
+        api.post("/topics", topic);
+        api.post("/groups", group);
         assertEquals(List.of(0, 0), writeQueues());
+        assertTrue(client.admin().topicsOf("g2").find("refunds").isPresent());
+        assertThrows(NodeApi.Refused.class, () -> api.post("/topics", topic));
+        assertThrows(NodeApi.Refused.class, () -> api.post("/groups", group));
     }
 
     private void createSecondGroup(List<String> members) throws Exception {
