@@ -146,7 +146,10 @@ final class RollingUpgradeTest {
             installEverywhere(from, nodes, previous, load);
             fromNew.verify(client);
             api.signIn();
-            assertTrue(api.get("/audit").findValuesAsText("action").contains("ADD_CLIENT_USER"));
+            assertTrue(
+                    api.get("/audit?words=ADD_CLIENT_USER")
+                            .findValuesAsText("action")
+                            .contains("ADD_CLIENT_USER"));
             if (from.hasLevelTwo()) {
                 jms.verify(api);
             }
