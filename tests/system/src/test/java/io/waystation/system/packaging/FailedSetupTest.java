@@ -180,7 +180,9 @@ final class FailedSetupTest {
                 "WAYSTATION_BROKER_GROUPS",
                 "g1@" + String.join("+", nodes),
                 "WAYSTATION_BROKER_STRATEGY",
-                "sync");
+                "sync",
+                "WAYSTATION_CLUSTER_FAILURE_DETECTION_MS",
+                "5000");
     }
 
     private static Map<String, String> keys(String password, String secretKey) {
@@ -190,9 +192,7 @@ final class FailedSetupTest {
                 "WAYSTATION_CLIENT_ACCESS_KEY",
                 "application",
                 "WAYSTATION_CLIENT_SECRET_KEY",
-                secretKey,
-                "WAYSTATION_CLUSTER_FAILURE_DETECTION_MS",
-                "5000");
+                secretKey);
     }
 
     private static void assertContains(String expected, String text) {

@@ -75,8 +75,9 @@ final class SetupGuard {
         if (Accounts.existIn(documents) && lacksAccessControl(documents)) {
             cause = NO_ACCESS_CONTROL;
         }
-        if (!cause.equals(failure)) {
-            failure = cause;
+        boolean isNew = !cause.isEmpty() && !cause.equals(failure);
+        failure = cause;
+        if (isNew) {
             LOG.error("{}", reason().orElseThrow());
         }
     }
