@@ -98,6 +98,7 @@ final class FailedSetupTest {
     void aNodeWithTlsOpensWithoutAccessControl() throws Exception {
         pods = new Pods(List.of("n1"));
         Map<String, String> variables = new HashMap<>(clusterOf(List.of("n1")));
+        variables.put("WAYSTATION_BROKER_STRATEGY", "async");
         variables.put("WAYSTATION_TLS_MODE", "permissive");
         variables.put("WAYSTATION_PUBLISHED_ADDRESS", "balancer:10911");
         variables.put("WAYSTATION_ADMIN_PASSWORD", "secret");
