@@ -306,11 +306,13 @@ public final class Admin {
      *
      * @param initial the settings to start with if no broker group has the topic
      * @param brokerGroups the only groups to change; empty for all except weaker ones that lack it
-     * @param change returns a broker group's new settings for its current ones. If it returns its
-     *     argument, an unknown group is no obstacle
+     * @param change returns a broker group's new settings for its current ones. Null changes no
+     *     setting, and so does not need the groups that have no master
      */
     public List<TopicConfig> createOrChangeTopic(
-            TopicConfig initial, Set<String> brokerGroups, UnaryOperator<TopicConfig> change) {
+            TopicConfig initial,
+            Set<String> brokerGroups,
+            @Nullable UnaryOperator<TopicConfig> change) {
         return topics.createOrChange(initial, brokerGroups, change);
     }
 

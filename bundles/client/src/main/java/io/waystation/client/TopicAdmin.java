@@ -16,7 +16,6 @@ import io.waystation.wire.message.Names;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -54,15 +53,21 @@ final class TopicAdmin {
     }
 
     List<TopicConfig> createOrChange(
-            TopicConfig initial, Set<String> named, UnaryOperator<TopicConfig> change) {
+            TopicConfig initial,
+            Set<String> named,
+            @Nullable UnaryOperator<TopicConfig> requested) {
         checkName(initial);
+        UnaryOperator<TopicConfig> change =
+                requested == null ? UnaryOperator.identity() : requested;
         GroupCalls groups = admin.brokerGroups();
         Function<GroupTopics, Optional<TopicConfig>> lookup = it -> find(initial.topicName(), it);
         Map<String, Optional<TopicConfig>> found = new TreeMap<>();
         if (named.isEmpty()) {
             GroupOutcomes<Optional<TopicConfig>> all = groups.awaitAll(lookup);
             found.putAll(
-                    concernsUnknown(all, initial, change) ? all.complete() : groups.known(all));
+                    concernsUnknown(all, change.apply(initial), requested != null)
+                            ? all.complete()
+                            : groups.known(all));
         } else {
             Map<String, Optional<TopicConfig>> targets = groups.await(named, lookup).complete();
             found.putAll(groups.callAll(lookup).responses());
@@ -89,21 +94,16 @@ final class TopicAdmin {
     }
 
     /** Returns whether a request is more than a new topic, and so must reach the unknown groups. */
-    @SuppressWarnings("ReferenceEquality")
     private boolean concernsUnknown(
-            GroupOutcomes<Optional<TopicConfig>> found,
-            TopicConfig initial,
-            UnaryOperator<TopicConfig> change) {
+            GroupOutcomes<Optional<TopicConfig>> found, TopicConfig created, boolean isChange) {
         if (found.failures().isEmpty()) {
             return false;
         }
-        Collection<TopicConfig> existing = hosts(found.responses()).values();
-        if (!existing.isEmpty()) {
-            return existing.stream().anyMatch(settings -> change.apply(settings) != settings);
+        if (!hosts(found.responses()).isEmpty()) {
+            return isChange;
         }
         // A name server remembers the topics of a group that is down, until it restarts.
-        return change.apply(initial).writeQueueNums() == 0
-                || admin.topics().contains(initial.topicName());
+        return created.writeQueueNums() == 0 || admin.topics().contains(created.topicName());
     }
 
     private static Map<String, TopicConfig> hosts(Map<String, Optional<TopicConfig>> found) {

@@ -30,7 +30,7 @@ record SiteLevels(NodeEnvironment environment, SiteGate site, GroupState state, 
         return environment.features().isEnabled(FeatureLevel.V6)
                 && (isPeerKnown()
                         ? site.fence().peerSupports(FeatureLevel.V6)
-                        : !state.readers().answeredTopics().isEmpty());
+                        : !state.readers().listedTopics().isEmpty());
     }
 
     private boolean isPeerKnown() {

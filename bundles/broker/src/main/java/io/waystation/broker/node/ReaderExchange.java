@@ -44,7 +44,7 @@ public final class ReaderExchange {
     private static final Logger LOG = LoggerFactory.getLogger(ReaderExchange.class);
     private static final byte SOME = 1;
     private static final byte PART_OF_ALL = 2;
-    private static final byte QUESTION = 3;
+    private static final byte REQUEST = 3;
     private static final int READERS_PER_MESSAGE_MAX = 2_000;
 
     private final NodeTransport transport;
@@ -90,7 +90,7 @@ public final class ReaderExchange {
         }
     }
 
-    private void asked(GroupName group) {
+    private void listRequested(GroupName group) {
         ReaderSync sync = groups.get(group);
         if (sync != null) {
             sync.repeat();
@@ -151,9 +151,9 @@ public final class ReaderExchange {
         }
 
         @Override
-        public void ask(GroupName other) {
-            asked(other);
-            send(() -> encode(QUESTION, other, List.of()));
+        public void requestList(GroupName other) {
+            listRequested(other);
+            send(() -> encode(REQUEST, other, List.of()));
         }
     }
 
@@ -173,7 +173,7 @@ public final class ReaderExchange {
                     case SOME -> announced.add(group, decode(in), false);
                     case PART_OF_ALL ->
                             addPart(new Origin(from, group), in.getInt(), in.getInt(), decode(in));
-                    case QUESTION -> asked(group);
+                    case REQUEST -> listRequested(group);
                     default -> throw new IllegalArgumentException("unknown kind " + kind);
                 }
             } catch (BufferUnderflowException | IllegalArgumentException | WaystationException e) {

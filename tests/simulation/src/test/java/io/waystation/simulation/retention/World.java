@@ -71,7 +71,7 @@ final class World {
             }
 
             @Override
-            public void ask(GroupName group) {
+            public void requestList(GroupName group) {
                 running().stream()
                         .filter(each -> each.name().equals(group))
                         .forEach(each -> each.group.engine.readers().repeat());

@@ -20,14 +20,11 @@ import java.util.stream.Stream;
  *   text   consumer group
  * </pre>
  *
- * @param answeredTopic the number of the last topic that existed here when the other group last
+ * @param listedTopic the number of the last topic that existed here when the other group last
  *     listed all its readers, or {@link #FORGOTTEN}
  */
 public record ReadersEntry(
-        GroupName source,
-        int answeredTopic,
-        List<Subscription> added,
-        List<Subscription> withdrawn) {
+        GroupName source, int listedTopic, List<Subscription> added, List<Subscription> withdrawn) {
     /** Marks a broker group that no longer exists. Its readers must all be withdrawn. */
     public static final int FORGOTTEN = -1;
 
@@ -42,19 +39,19 @@ public record ReadersEntry(
 
     public void encode(ByteBuffer out) {
         EntryCodec.putText(out, source.value());
-        out.putInt(answeredTopic);
+        out.putInt(listedTopic);
         added.forEach(reader -> reader.encode(out.put((byte) 1)));
         withdrawn.forEach(reader -> reader.encode(out.put((byte) 0)));
     }
 
     public static ReadersEntry decode(ByteBuffer in) {
         GroupName source = new GroupName(EntryCodec.text(in));
-        int answeredTopic = in.getInt();
+        int listedTopic = in.getInt();
         List<Subscription> added = new ArrayList<>();
         List<Subscription> withdrawn = new ArrayList<>();
         while (in.hasRemaining()) {
             (in.get() == 0 ? withdrawn : added).add(Subscription.decode(in));
         }
-        return new ReadersEntry(source, answeredTopic, added, withdrawn);
+        return new ReadersEntry(source, listedTopic, added, withdrawn);
     }
 }

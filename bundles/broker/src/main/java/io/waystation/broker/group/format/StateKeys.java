@@ -26,8 +26,8 @@ public final class StateKeys {
 
     public static final byte REMOVAL = 'R';
 
-    /** Prefix of {@link ReadersEntry#answeredTopic}. Key: the other broker group. Value: int32. */
-    public static final byte ANSWERED_TOPIC = 'A';
+    /** Prefix of {@link ReadersEntry#listedTopic}. Key: the other broker group. Value: int32. */
+    public static final byte LISTED_TOPIC = 'A';
 
     /**
      * Prefix of the readers in other broker groups. Key: that group, then the SHA-256 of the value.

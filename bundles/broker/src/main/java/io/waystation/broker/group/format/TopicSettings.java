@@ -3,6 +3,9 @@ package io.waystation.broker.group.format;
 import io.waystation.spi.log.MessageEntry;
 import io.waystation.spi.route.TopicRoute;
 
+import java.util.function.LongPredicate;
+import java.util.stream.IntStream;
+
 /**
  * The settings of a topic, as stored in the log.
  *
@@ -90,6 +93,11 @@ public record TopicSettings(
      */
     public long queue(int queueId) {
         return MessageEntry.queue(number, queueId);
+    }
+
+    /** Returns whether any queue that the topic can ever have had passes a test. */
+    public boolean anyQueue(LongPredicate test) {
+        return IntStream.range(0, QUEUES_MAX).mapToLong(this::queue).anyMatch(test);
     }
 
     public TopicSettings withNumber(int newNumber) {

@@ -21,7 +21,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntToLongFunction;
-import java.util.stream.IntStream;
 
 /**
  * Commits consumer offsets by adding those that changed to the open batch. Confined to the group's
@@ -214,8 +213,7 @@ public final class OffsetWriter implements OffsetCommands {
     }
 
     private boolean isReader(String group, TopicSettings topic) {
-        return IntStream.range(0, TopicSettings.QUEUES_MAX)
-                .anyMatch(id -> hasOffset(group, topic.queue(id)));
+        return topic.anyQueue(queue -> hasOffset(group, queue));
     }
 
     /** Returns whether a consumer group has an offset in a queue, including uncommitted changes. */

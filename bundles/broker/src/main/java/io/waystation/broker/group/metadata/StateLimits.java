@@ -22,6 +22,9 @@ public final class StateLimits {
     static final int GROUPS_MAX = 50_000;
     static final int OFFSETS_MAX = 1_000_000;
 
+    /** The limit on the stored readers of other broker groups. */
+    public static final int READERS_MAX = 1_000_000;
+
     /**
      * Extra capacity for retry and dead-letter topics, so that existing consumers can retry after
      * the topic limit is reached.
@@ -37,6 +40,9 @@ public final class StateLimits {
     private static final SharedLimit OFFSETS =
             new SharedLimit("consumer offsets", OFFSETS_MAX, REMEDY);
 
+    private static final SharedLimit READERS =
+            new SharedLimit("readers of other broker groups", READERS_MAX, REMEDY);
+
     private final GroupState state;
     private final ReplicaAlarms alarms;
 
@@ -50,6 +56,12 @@ public final class StateLimits {
         TOPICS.report(state.topics().size(), alarms);
         GROUPS.report(state.groups().size(), alarms);
         OFFSETS.report(state.offsetCount(), alarms);
+        READERS.report(state.readers().count(), alarms);
+    }
+
+    /** Returns whether a new reader of another broker group cannot be stored. */
+    public static boolean isAtReaderLimit(GroupState state) {
+        return state.readers().count() >= READERS_MAX;
     }
 
     /** Returns whether a consumer group can be refused its first offset, and so stay unknown. */

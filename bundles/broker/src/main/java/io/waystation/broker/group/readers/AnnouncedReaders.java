@@ -33,7 +33,7 @@ public final class AnnouncedReaders {
      * @param listRevision the revision of the complete list that they include, or 0 if there is
      *     none
      */
-    record News(List<TopicReader> readers, long listRevision) {}
+    record Announcements(List<TopicReader> readers, long listRevision) {}
 
     /** The revisions of a broker group's latest announcement and complete list; 0 for none. */
     record Revisions(long any, long list) {}
@@ -85,10 +85,10 @@ public final class AnnouncedReaders {
         return new Revisions(source.revision, source.listRevision);
     }
 
-    synchronized News of(GroupName group) {
+    synchronized Announcements of(GroupName group) {
         Source source = sources.getOrDefault(group, new Source());
         long nowNs = clock.monotonicNs();
-        return new News(
+        return new Announcements(
                 source.announcements.values().stream()
                         .filter(each -> isValid(each.receivedNs, nowNs))
                         .map(Announcement::reader)

@@ -2,6 +2,7 @@ package io.waystation.broker.group.readers;
 
 import io.waystation.broker.group.alarm.GroupAlarms;
 import io.waystation.broker.group.format.TopicSettings;
+import io.waystation.broker.group.metadata.StateLimits;
 import io.waystation.broker.group.state.GroupState;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.alarm.ReplicaAlarm;
@@ -15,12 +16,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * Asks the broker groups for which new topics wait, and raises an alarm for each topic that waits
- * for a silent one. Confined to the group's executor, except for {@link #isSilent}.
+ * Requests the readers of the groups for which new topics wait, and raises an alarm for each topic
+ * that waits for a silent one. Confined to the group's executor, except for {@link #isSilent}.
  */
 final class AwaitedGroups {
     private static final String READERS_UNKNOWN = "READERS_UNKNOWN";
-    private static final long ASK_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final long REQUEST_NS = TimeUnit.SECONDS.toNanos(5);
 
     /** An ordinary election ends well within this time. */
     private static final long SILENT_NS = TimeUnit.SECONDS.toNanos(30);
@@ -32,14 +33,14 @@ final class AwaitedGroups {
     private long reportNs;
 
     private static final class Wait {
-        final int answeredTopic;
+        final int listedTopic;
         final long sinceNs;
-        long askNs;
+        long requestNs;
 
-        Wait(int answeredTopic, long nowNs) {
-            this.answeredTopic = answeredTopic;
+        Wait(int listedTopic, long nowNs) {
+            this.listedTopic = listedTopic;
             sinceNs = nowNs;
-            askNs = nowNs;
+            requestNs = nowNs;
         }
     }
 
@@ -59,13 +60,13 @@ final class AwaitedGroups {
     }
 
     void update(Peers peers, long nowNs) {
-        Map<GroupName, Integer> answered = state.readers().answeredTopics();
+        Map<GroupName, Integer> listed = state.readers().listedTopics();
         waits.entrySet()
                 .removeIf(
                         each ->
-                                answered.getOrDefault(each.getKey(), -1)
-                                        != each.getValue().answeredTopic);
-        answered.forEach(
+                                listed.getOrDefault(each.getKey(), -1)
+                                        != each.getValue().listedTopic);
+        listed.forEach(
                 (group, topic) -> {
                     if (topic < state.lastTopicNumber()) {
                         waits.putIfAbsent(group, new Wait(topic, nowNs));
@@ -73,9 +74,9 @@ final class AwaitedGroups {
                 });
         waits.forEach(
                 (group, wait) -> {
-                    if (nowNs - wait.askNs >= 0) {
-                        wait.askNs = nowNs + ASK_NS;
-                        peers.ask(group);
+                    if (nowNs - wait.requestNs >= 0) {
+                        wait.requestNs = nowNs + REQUEST_NS;
+                        peers.requestList(group);
                     }
                 });
         report(nowNs);
@@ -91,18 +92,24 @@ final class AwaitedGroups {
         if (silent.equals(before) && (silent.isEmpty() || nowNs - reportNs < 0)) {
             return;
         }
-        reportNs = nowNs + ASK_NS;
+        reportNs = nowNs + REQUEST_NS;
         List<ReplicaAlarm> raised = new ArrayList<>();
         for (TopicSettings topic : state.topics()) {
             List<String> groups = silentFor(topic);
             if (!groups.isEmpty()) {
-                String message =
-                        "Topic %s keeps its consumed messages, because it may have unknown readers in a broker group that has not answered since the topic was created: %s. Start that group, or remove it."
-                                .formatted(topic.name(), String.join(", ", groups));
+                String message = describe(topic, String.join(", ", groups));
                 raised.add(new ReplicaAlarm(READERS_UNKNOWN, topic.name(), groups.size(), message));
             }
         }
         alarms.ofMaster().replace(READERS_UNKNOWN, raised);
+    }
+
+    private String describe(TopicSettings topic, String groups) {
+        return StateLimits.isAtReaderLimit(state)
+                ? "Topic %s keeps its consumed messages, because this broker group has reached its limit of %d readers of other broker groups, and cannot record those of %s. Delete unused topics and consumer groups."
+                        .formatted(topic.name(), StateLimits.READERS_MAX, groups)
+                : "Topic %s keeps its consumed messages, because it may have unknown readers in a broker group that has not responded since the topic was created: %s. Start that group, or remove it."
+                        .formatted(topic.name(), groups);
     }
 
     private List<String> silentFor(TopicSettings topic) {

@@ -20,5 +20,5 @@ public interface Peers {
     void announce(List<TopicReader> readers, boolean isComplete);
 
     /** Makes the master of a broker group {@linkplain ReaderSync#repeat list all its readers}. */
-    void ask(GroupName group);
+    void requestList(GroupName group);
 }

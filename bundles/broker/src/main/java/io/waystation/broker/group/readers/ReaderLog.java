@@ -7,18 +7,24 @@ import io.waystation.broker.group.format.EntryCodec;
 import io.waystation.broker.group.format.Names;
 import io.waystation.broker.group.format.ReadersEntry;
 import io.waystation.broker.group.format.Subscription;
+import io.waystation.broker.group.metadata.StateLimits;
 import io.waystation.broker.group.state.GroupState;
 import io.waystation.broker.group.state.ReaderState;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.log.BatchBuilder;
 import io.waystation.spi.log.EntryKind;
 
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Stores the announcements of the other broker groups in the log. A reader stays until a complete
@@ -26,9 +32,6 @@ import java.util.stream.Collectors;
  * on the group's executor.
  */
 final class ReaderLog {
-    /** A list that does not fit is no answer, so new topics stay held. */
-    private static final int READERS_MAX = 1_000_000;
-
     /** The next tick continues. */
     private static final int CHANGES_PER_ENTRY_MAX = 1_000;
 
@@ -46,21 +49,20 @@ final class ReaderLog {
 
     private static final class Peer {
         /** The last topic that preceded its latest list, or that preceded the group itself. */
-        int answeredTopic;
+        int listedTopic;
 
-        long storedRevision = -1;
+        long comparedRevision = -1;
+        @Nullable Changes changes;
         boolean isWriting;
 
-        Peer(int answeredTopic) {
-            this.answeredTopic = answeredTopic;
+        Peer(int listedTopic) {
+            this.listedTopic = listedTopic;
         }
     }
 
-    /** What the log is to hold for a broker group. */
-    private record Target(
-            Set<Subscription> readers, boolean isComplete, int answeredTopic, long revision) {
-        static final Target FORGOTTEN = new Target(Set.of(), true, ReadersEntry.FORGOTTEN, -1);
-    }
+    /** What is still to be written for a broker group. */
+    private record Changes(
+            Queue<Subscription> missing, Queue<Subscription> stale, int listedTopic) {}
 
     /**
      * Creates the log of a mastership.
@@ -81,89 +83,111 @@ final class ReaderLog {
     void update(Set<GroupName> others) {
         long revision = announced.revision();
         Set<GroupName> all = new HashSet<>(others);
-        all.addAll(stored.answeredTopics().keySet());
+        all.addAll(stored.listedTopics().keySet());
         peers.keySet().retainAll(all);
         for (GroupName group : all) {
-            int answered = stored.answeredTopics().getOrDefault(group, lastTopic);
-            update(group, peers.computeIfAbsent(group, _ -> new Peer(answered)), others);
+            int listed = stored.listedTopics().getOrDefault(group, lastTopic);
+            update(
+                    group,
+                    peers.computeIfAbsent(group, _ -> new Peer(listed)),
+                    others.contains(group));
         }
         lastRevision = revision;
         lastTopic = state.lastTopicNumber();
     }
 
-    private void update(GroupName group, Peer peer, Set<GroupName> others) {
+    private void update(GroupName group, Peer peer, boolean isInTopology) {
         AnnouncedReaders.Revisions latest = announced.revisionsOf(group);
         if (latest.list() > lastRevision) {
-            peer.answeredTopic = lastTopic;
+            peer.listedTopic = lastTopic;
         }
         if (peer.isWriting) {
             return;
         }
-        if (!others.contains(group)) {
-            write(group, peer, Target.FORGOTTEN);
-        } else if (latest.any() != peer.storedRevision) {
-            write(group, peer, target(group, peer, latest.any()));
+        if (!isInTopology) {
+            if (peer.changes == null || peer.changes.listedTopic != ReadersEntry.FORGOTTEN) {
+                peer.changes = compare(group, Set.of(), true, ReadersEntry.FORGOTTEN);
+            }
+            peer.comparedRevision = -1;
+        } else if (latest.any() != peer.comparedRevision) {
+            peer.changes = changesOf(group, peer);
+            peer.comparedRevision = latest.any();
+        }
+        if (peer.changes != null) {
+            write(group, peer, peer.changes);
         }
     }
 
-    private Target target(GroupName group, Peer peer, long revision) {
-        AnnouncedReaders.News news = announced.of(group);
+    private Changes changesOf(GroupName group, Peer peer) {
+        AnnouncedReaders.Announcements valid = announced.of(group);
         // The previous master may have stored a newer list than this node had then.
-        boolean isComplete = news.listRevision() > startRevision;
+        boolean isComplete = valid.listRevision() > startRevision;
         Set<Subscription> readers =
-                news.readers().stream()
+                valid.readers().stream()
                         .map(TopicReader::subscription)
                         .filter(reader -> Names.isLegalGroup(reader.consumerGroup()))
                         .collect(Collectors.toSet());
-        int answered = isComplete ? peer.answeredTopic : storedAnswer(group, peer);
-        return new Target(readers, isComplete, answered, revision);
+        int listed = isComplete ? peer.listedTopic : storedListedTopic(group, peer);
+        return compare(group, readers, isComplete, listed);
     }
 
-    private int storedAnswer(GroupName group, Peer peer) {
-        return stored.answeredTopics().getOrDefault(group, peer.answeredTopic);
-    }
-
-    private void write(GroupName group, Peer peer, Target target) {
+    private Changes compare(
+            GroupName group, Set<Subscription> readers, boolean isComplete, int listedTopic) {
         Set<Subscription> known = stored.of(group).collect(Collectors.toSet());
-        List<Subscription> missing = without(target.readers, known);
-        List<Subscription> stale = target.isComplete ? without(known, target.readers) : List.of();
-        List<Subscription> withdrawn = first(stale, CHANGES_PER_ENTRY_MAX);
-        int room = Math.clamp(READERS_MAX - stored.count(), 0, CHANGES_PER_ENTRY_MAX);
-        List<Subscription> added = first(missing, room);
-        boolean isLast = added.size() == missing.size() && withdrawn.size() == stale.size();
-        int answered = isLast ? target.answeredTopic : storedAnswer(group, peer);
+        return new Changes(
+                without(readers, known),
+                without(isComplete ? known : Set.of(), readers),
+                listedTopic);
+    }
+
+    private int storedListedTopic(GroupName group, Peer peer) {
+        return stored.listedTopics().getOrDefault(group, peer.listedTopic);
+    }
+
+    /** A list counts only once all of it is stored, so new topics stay held at the limit. */
+    private void write(GroupName group, Peer peer, Changes changes) {
+        int room = Math.clamp(StateLimits.READERS_MAX - stored.count(), 0, CHANGES_PER_ENTRY_MAX);
+        List<Subscription> added = take(changes.missing, room);
+        List<Subscription> withdrawn = take(changes.stale, CHANGES_PER_ENTRY_MAX);
+        boolean isLast = changes.missing.isEmpty() && changes.stale.isEmpty();
+        int listed = isLast ? changes.listedTopic : storedListedTopic(group, peer);
+        if (isLast) {
+            peer.changes = null;
+        }
         if (added.isEmpty()
                 && withdrawn.isEmpty()
-                && Integer.valueOf(answered).equals(stored.answeredTopics().get(group))) {
-            peer.storedRevision = target.revision;
+                && Integer.valueOf(listed).equals(stored.listedTopics().get(group))) {
             return;
         }
-        ReadersEntry entry = new ReadersEntry(group, answered, added, withdrawn);
+        ReadersEntry entry = new ReadersEntry(group, listed, added, withdrawn);
         BatchBuilder batch = pipeline.open(entry.length());
         entry.encode(batch.beginEntry(EntryKind.READERS, EntryCodec.VERSION, entry.length()));
         batch.endEntry();
         peer.isWriting = true;
-        pipeline.complete(new Written(peer, isLast ? target.revision : -1));
+        pipeline.complete(new Written(peer));
     }
 
-    private static List<Subscription> without(Set<Subscription> all, Set<Subscription> others) {
-        return all.stream().filter(reader -> !others.contains(reader)).toList();
+    private static Queue<Subscription> without(Set<Subscription> all, Set<Subscription> others) {
+        return all.stream()
+                .filter(reader -> !others.contains(reader))
+                .collect(Collectors.toCollection(ArrayDeque::new));
     }
 
-    private static List<Subscription> first(List<Subscription> all, int countMax) {
-        return all.subList(0, Math.min(countMax, all.size()));
+    private static List<Subscription> take(Queue<Subscription> all, int countMax) {
+        return Stream.generate(all::remove).limit(Math.min(countMax, all.size())).toList();
     }
 
-    private record Written(Peer peer, long revision) implements Completion {
+    private record Written(Peer peer) implements Completion {
         @Override
         public void committed() {
             peer.isWriting = false;
-            peer.storedRevision = revision;
         }
 
         @Override
         public void refused(Refusal refusal) {
             peer.isWriting = false;
+            peer.changes = null;
+            peer.comparedRevision = -1;
         }
     }
 }

@@ -94,7 +94,10 @@ public final class ReaderSync implements GroupFeature {
         return awaited.isSilent(topic);
     }
 
-    /** Announces all readers soon, for a node that has asked or just connected. Thread-safe. */
+    /**
+     * Announces all readers soon, for a node that has requested them or just connected.
+     * Thread-safe.
+     */
     public void repeat() {
         isRepetitionRequested = true;
     }

@@ -29,16 +29,16 @@ import java.util.stream.Stream;
 public final class ReaderState {
     private static final int DIGEST_LENGTH = 32;
 
-    private final Map<GroupName, Integer> answeredTopics = new ConcurrentHashMap<>();
+    private final Map<GroupName, Integer> listedTopics = new ConcurrentHashMap<>();
 
     /** The consumer groups by broker group and topic. */
     private final Map<GroupName, Map<String, Set<String>>> readers = new HashMap<>();
 
     private int count;
 
-    /** Returns the {@link ReadersEntry#answeredTopic} of each broker group. */
-    public Map<GroupName, Integer> answeredTopics() {
-        return Collections.unmodifiableMap(answeredTopics);
+    /** Returns the {@link ReadersEntry#listedTopic} of each broker group. */
+    public Map<GroupName, Integer> listedTopics() {
+        return Collections.unmodifiableMap(listedTopics);
     }
 
     /**
@@ -46,7 +46,7 @@ public final class ReaderState {
      * A retry topic waits for none, because its only reader is known from its name.
      */
     public List<GroupName> awaitedBy(TopicSettings topic) {
-        return answeredTopics.entrySet().stream()
+        return listedTopics.entrySet().stream()
                 .filter(each -> each.getValue() < topic.number() && !Names.isRetry(topic.name()))
                 .map(Map.Entry::getKey)
                 .toList();
@@ -77,9 +77,8 @@ public final class ReaderState {
     void load(StateTable table) {
         StateKeys.scan(
                 table,
-                StateKeys.ANSWERED_TOPIC,
-                (key, value) ->
-                        answeredTopics.put(source(key, 0), ByteBuffer.wrap(value).getInt()));
+                StateKeys.LISTED_TOPIC,
+                (key, value) -> listedTopics.put(source(key, 0), ByteBuffer.wrap(value).getInt()));
         StateKeys.scan(
                 table,
                 StateKeys.READER,
@@ -100,14 +99,14 @@ public final class ReaderState {
             remove(source, reader);
             changes.delete(key(source, reader));
         }
-        byte[] key = StateKeys.named(StateKeys.ANSWERED_TOPIC, source.value());
-        if (entry.answeredTopic() == ReadersEntry.FORGOTTEN) {
-            answeredTopics.remove(source);
+        byte[] key = StateKeys.named(StateKeys.LISTED_TOPIC, source.value());
+        if (entry.listedTopic() == ReadersEntry.FORGOTTEN) {
+            listedTopics.remove(source);
             changes.delete(key);
         } else {
-            answeredTopics.put(source, entry.answeredTopic());
+            listedTopics.put(source, entry.listedTopic());
             changes.put(
-                    key, ByteBuffer.allocate(Integer.BYTES).putInt(entry.answeredTopic()).array());
+                    key, ByteBuffer.allocate(Integer.BYTES).putInt(entry.listedTopic()).array());
         }
     }
 

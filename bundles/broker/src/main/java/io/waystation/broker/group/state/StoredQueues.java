@@ -51,9 +51,7 @@ public final class StoredQueues {
     /** Returns whether a consumer group has an offset in any queue of a topic. */
     public boolean isReader(String group, TopicSettings topic) {
         Map<Long, Long> offsets = state.offsets(group);
-        return !offsets.isEmpty()
-                && IntStream.range(0, TopicSettings.QUEUES_MAX)
-                        .anyMatch(id -> offsets.containsKey(topic.queue(id)));
+        return !offsets.isEmpty() && topic.anyQueue(offsets::containsKey);
     }
 
     /** Returns {@link #unreadFrom}, or the queue's first offset if that is later. */

@@ -7,8 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.waystation.broker.group.GroupFixture;
 import io.waystation.broker.group.config.GroupSetup;
 import io.waystation.broker.group.format.StateKeys;
+import io.waystation.broker.group.format.Subscription;
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.metadata.RemovalLog;
+import io.waystation.broker.group.metadata.StateLimits;
 import io.waystation.broker.memory.MemoryGroupStore;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.alarm.ReplicaAlarm;
@@ -23,6 +25,7 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
@@ -198,7 +201,7 @@ final class ReaderSyncTest {
         send(second, 1);
         advanceMs(5_000);
         assertEquals(0, offset(second, "g"));
-        assertFalse(StateKeys.exists(second.store.state(), StateKeys.ANSWERED_TOPIC));
+        assertFalse(StateKeys.exists(second.store.state(), StateKeys.LISTED_TOPIC));
 
         second.environment.setFeatureLevel(FeatureLevel.V6);
         advanceMs(MINUTE_MS);
@@ -213,7 +216,7 @@ final class ReaderSyncTest {
         advanceMs(5_000);
         List<String> rows = new ArrayList<>();
         HexFormat hex = HexFormat.of();
-        for (byte prefix : new byte[] {StateKeys.ANSWERED_TOPIC, StateKeys.READER}) {
+        for (byte prefix : new byte[] {StateKeys.LISTED_TOPIC, StateKeys.READER}) {
             StateKeys.scan(
                     second.store.state(),
                     prefix,
@@ -291,6 +294,31 @@ final class ReaderSyncTest {
         return group;
     }
 
+    @Test
+    @Tag("full")
+    @Tag("node")
+    void theAlarmNamesTheLimitIfAListDoesNotFit() {
+        running.remove(first);
+        List<TopicReader> readers =
+                IntStream.rangeClosed(0, StateLimits.READERS_MAX)
+                        .mapToObj(i -> new Subscription("T" + i / 1_000, "g" + i % 1_000))
+                        .map(each -> new TopicReader(each, true))
+                        .toList();
+        sendAndConsume(second, "T", 10);
+        advanceMs(2_000);
+        running.get(second).add(FIRST, readers, true);
+        advanceMs(20 * MINUTE_MS);
+
+        assertEquals(10, second.bodies("T", 0).size());
+        Map<String, String> messages =
+                second.engine.alarms().list().stream()
+                        .collect(Collectors.toMap(ReplicaAlarm::kind, ReplicaAlarm::message));
+        assertTrue(
+                messages.get("READERS_UNKNOWN").contains("limit of 1000000 readers"),
+                messages::toString);
+        assertTrue(messages.get("LIMIT_NEAR").startsWith("1000000 of at most"), messages::toString);
+    }
+
     private GroupFixture restart(GroupFixture group) {
         running.remove(group);
         GroupFixture next =
@@ -319,7 +347,7 @@ final class ReaderSyncTest {
                     }
 
                     @Override
-                    public void ask(GroupName other) {
+                    public void requestList(GroupName other) {
                         running.keySet().stream()
                                 .filter(each -> each.engine.setup().group().equals(other))
                                 .forEach(each -> each.engine.readers().repeat());

@@ -209,7 +209,9 @@ public final class TopicCommand extends CommandGroup {
             }
             int perm = QueueData.PERM_READ | QueueData.PERM_WRITE;
             return admin.createOrChangeTopic(
-                    new TopicConfig(topic, QUEUES, QUEUES, perm, false), groups, this::change);
+                    new TopicConfig(topic, QUEUES, QUEUES, perm, false),
+                    groups,
+                    queues == null && writeQueues == null ? null : this::change);
         }
 
         private TopicConfig change(TopicConfig now) {
@@ -218,9 +220,6 @@ public final class TopicCommand extends CommandGroup {
                 // Consumers would not see a queue that is only written.
                 return now.withQueues(
                         queues == null ? Math.max(read, writeQueues) : read, writeQueues);
-            }
-            if (queues == null) {
-                return now;
             }
             boolean isDraining = now.writeQueueNums() < now.readQueueNums();
             return now.withQueues(read, isDraining ? Math.min(now.writeQueueNums(), read) : read);

@@ -98,13 +98,8 @@ final class SourceOptions extends TargetAccess {
 
     /** Verifies the backup's plugins and audit log, if it has them. */
     void verifyAttachments(BackupSource source) throws IOException {
-        try (ScratchDirectory download = new ScratchDirectory(scratch)) {
-            Path file =
-                    Files.createDirectories(download.path()).resolve(BackupAttachments.IN_BACKUP);
-            source.fetchAttachments(file);
-            if (Files.exists(file)) {
-                BackupAttachments.verify(file);
-            }
+        try {
+            readAttachments(source, BackupAttachments::verify);
         } catch (ZipException | EOFException e) {
             throw new StartException(
                     "The plugins and the audit log in "
@@ -117,27 +112,40 @@ final class SourceOptions extends TargetAccess {
 
     /** Names the plugins that the node installs after a restore with the backup's settings. */
     void printPlugins(BackupSource source) throws IOException {
+        try {
+            readAttachments(source, SourceOptions::printPlugins);
+        } catch (ZipException | EOFException e) {
+            System.err.println(
+                    "Warning: the backup's plugins and audit log are damaged or missing");
+        }
+    }
+
+    private static void printPlugins(Path attachments) throws IOException {
+        try (ZipFile zip = new ZipFile(attachments.toFile())) {
+            zip.stream()
+                    .map(ZipEntry::getName)
+                    .filter(name -> name.contains("/"))
+                    .map(
+                            name ->
+                                    ControlCharacters.escape(
+                                            name.replaceAll("^[^/]*/|\\.jar$|/$", "")))
+                    .map(name -> "Plugin to be installed, unless the node has it: " + name)
+                    .forEach(System.err::println);
+        }
+    }
+
+    private interface AttachmentReader {
+        void read(Path attachments) throws IOException;
+    }
+
+    private void readAttachments(BackupSource source, AttachmentReader reader) throws IOException {
         try (ScratchDirectory download = new ScratchDirectory(scratch)) {
             Path file =
                     Files.createDirectories(download.path()).resolve(BackupAttachments.IN_BACKUP);
             source.fetchAttachments(file);
             if (Files.exists(file)) {
-                try (ZipFile zip = new ZipFile(file.toFile())) {
-                    zip.stream()
-                            .map(ZipEntry::getName)
-                            .filter(name -> name.contains("/"))
-                            .map(name -> name.replaceAll("^[^/]*/|\\.jar$|/$", ""))
-                            .forEach(
-                                    name ->
-                                            System.err.println(
-                                                    "Plugin to be installed, unless the node has"
-                                                            + " it: "
-                                                            + ControlCharacters.escape(name)));
-                }
+                reader.read(file);
             }
-        } catch (ZipException | EOFException e) {
-            System.err.println(
-                    "Warning: the backup's plugins and audit log are damaged or missing");
         }
     }
 
