@@ -99,8 +99,8 @@ public final class Message {
 
     /**
      * Returns a copy with a deduplication key, such as an order number. If the topic has a
-     * duplicate window, a later send with this key to the same broker group is not stored, and gets
-     * the first message's queue and offset.
+     * duplicate window, a later send with this key is not stored, and gets a {@linkplain
+     * SendReceipt#isRepeat receipt} with the first message's queue and offset.
      *
      * @throws IllegalArgumentException if the key is empty
      */
@@ -205,10 +205,14 @@ public final class Message {
     /** Returns whether the message must be sent in its own request rather than in a batch. */
     boolean isUnbatchable() {
         // The response to a batch has one offset, which does not fit if only some are repeats.
-        if (compression != 0 || properties.containsKey(Deduplication.KEY)) {
+        if (compression != 0 || deduplicationKey() != null) {
             return true;
         }
         return !properties.isEmpty() && (isScheduled() || isHalf() || Names.isRetryTopic(topic));
+    }
+
+    @Nullable String deduplicationKey() {
+        return Deduplication.keyOf(properties);
     }
 
     boolean isScheduled() {

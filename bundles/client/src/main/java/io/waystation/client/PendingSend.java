@@ -86,14 +86,28 @@ final class PendingSend {
         lastFailure = failure;
     }
 
+    /** Returns whether an attempt may have stored the message. */
+    synchronized boolean isUncertain() {
+        return uncertain;
+    }
+
     synchronized SendReceipt receipt(
             String brokerMessageId,
             MessageQueue queue,
             long offset,
             SendReceipt.Safety safety,
+            boolean isRepeat,
             @Nullable String recallHandle) {
         return new SendReceipt(
-                id, brokerMessageId, queue, offset, safety, attempts, resent, recallHandle);
+                id,
+                brokerMessageId,
+                queue,
+                offset,
+                safety,
+                attempts,
+                resent,
+                isRepeat,
+                recallHandle);
     }
 
     /**

@@ -26,6 +26,7 @@ public final class SendReceipt {
     private final Safety safety;
     private final int attempts;
     private final boolean resent;
+    private final boolean isRepeat;
     private final @Nullable String recallHandle;
 
     SendReceipt(
@@ -36,6 +37,7 @@ public final class SendReceipt {
             Safety safety,
             int attempts,
             boolean resent,
+            boolean isRepeat,
             @Nullable String recallHandle) {
         this.id = id;
         this.brokerMessageId = brokerMessageId;
@@ -44,6 +46,7 @@ public final class SendReceipt {
         this.safety = safety;
         this.attempts = attempts;
         this.resent = resent;
+        this.isRepeat = isRepeat;
         this.recallHandle = recallHandle;
     }
 
@@ -85,6 +88,15 @@ public final class SendReceipt {
         return resent;
     }
 
+    /**
+     * Returns true if the broker stored nothing, because the message repeats one that it has. The
+     * queue, offset and broker's id are then those of the original. Brokers before 1.2.0 and
+     * RocketMQ never say so.
+     */
+    public boolean isRepeat() {
+        return isRepeat;
+    }
+
     /** Returns the handle for {@link Producer#recall}, or null if the message is not scheduled. */
     public @Nullable String recallHandle() {
         return recallHandle;
@@ -92,6 +104,12 @@ public final class SendReceipt {
 
     @Override
     public String toString() {
-        return id + " in " + queue + " at " + offset + (resent ? ", resent" : "");
+        return id
+                + " in "
+                + queue
+                + " at "
+                + offset
+                + (resent ? ", resent" : "")
+                + (isRepeat ? ", repeat" : "");
     }
 }

@@ -8,6 +8,7 @@ import io.waystation.wire.header.SendResponseHeader;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -128,8 +129,8 @@ final class Sender {
     }
 
     /**
-     * Selects the lane's fixed queue if it has one. Otherwise selects round-robin, and skips
-     * recently failed brokers if possible.
+     * Selects the lane's fixed queue if it has one, or else a queue for the deduplication key.
+     * Otherwise selects round-robin, and skips recently failed brokers if possible.
      */
     private @Nullable MessageQueue selectQueue(SendBatch batch, TopicRoute route) {
         MessageQueue fixed = batch.lane.queue;
@@ -141,6 +142,10 @@ final class Sender {
             return null;
         }
         int start = roundRobin.getAndIncrement() & Integer.MAX_VALUE;
+        List<MessageQueue> ofKey = queuesOfKey(batch, route);
+        if (!ofKey.isEmpty()) {
+            return ofKey.get(start % ofKey.size());
+        }
         for (int i = 0; i < queues.size(); i++) {
             MessageQueue queue = queues.get((start + i) % queues.size());
             if (!queue.brokerName().equals(batch.failedBroker) && !isAvoided(queue.brokerName())) {
@@ -148,6 +153,23 @@ final class Sender {
             }
         }
         return queues.get(start % queues.size());
+    }
+
+    /**
+     * Returns the queues of the broker group whose duplicate window knows a message's key. Returns
+     * none if there is no such group, or if it has just refused the message.
+     */
+    private static List<MessageQueue> queuesOfKey(SendBatch batch, TopicRoute route) {
+        // A message with a key is never batched.
+        PendingSend send = batch.sends.get(0);
+        String key = route.hasDuplicateWindow() ? send.message.deduplicationKey() : null;
+        if (key == null) {
+            return Collections.emptyList();
+        }
+        List<MessageQueue> queues = route.writableFor(key);
+        boolean isRefused =
+                queues.get(0).brokerName().equals(batch.failedBroker) && !send.isUncertain();
+        return isRefused ? Collections.emptyList() : queues;
     }
 
     private boolean isAvoided(String brokerName) {
@@ -215,7 +237,15 @@ final class Sender {
             int end = comma < 0 ? ids.length() : comma;
             String id = ids.substring(Math.min(from, end), end);
             long offset = header.queueOffset() + i;
-            receipts.add(sends.get(i).receipt(id, queue, offset, safety, header.recallHandle()));
+            receipts.add(
+                    sends.get(i)
+                            .receipt(
+                                    id,
+                                    queue,
+                                    offset,
+                                    safety,
+                                    header.isRepeat(i),
+                                    header.recallHandle()));
             // Advance to the next id in the comma-separated list, or reuse this id if it is the
             // last. A broker that stores the batch as one message returns a single id for all
             // messages.

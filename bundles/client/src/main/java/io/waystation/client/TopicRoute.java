@@ -5,6 +5,7 @@ import io.waystation.wire.body.BrokerData;
 import io.waystation.wire.body.MessageQueue;
 import io.waystation.wire.body.QueueData;
 import io.waystation.wire.body.TopicRouteData;
+import io.waystation.wire.message.StableChoice;
 
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /** The queues of a topic and the addresses of their brokers. Immutable. */
 final class TopicRoute {
@@ -36,6 +38,7 @@ final class TopicRoute {
     private final List<MessageQueue> readable = new ArrayList<>();
     private final boolean provisional;
     private final boolean drained;
+    private final boolean hasDuplicateWindow;
 
     private TopicRoute(String topic, TopicRouteData data, boolean provisional, int queuesMax) {
         this.topic = topic;
@@ -61,6 +64,7 @@ final class TopicRoute {
             }
         }
         readable.sort(ORDER);
+        hasDuplicateWindow = data.queues().stream().anyMatch(QueueData::hasDuplicateWindow);
         drained =
                 !provisional
                         && !data.queues().isEmpty()
@@ -106,6 +110,27 @@ final class TopicRoute {
     /** Returns the queues that have write permission and a master, in {@link #ORDER}. */
     List<MessageQueue> writable() {
         return Collections.unmodifiableList(writable);
+    }
+
+    /**
+     * Returns the {@link #writable} queues, of which there must be some, in a key's broker group.
+     */
+    List<MessageQueue> writableFor(String deduplicationKey) {
+        String group =
+                Collections.max(
+                                writable,
+                                Comparator.comparingLong(
+                                        queue ->
+                                                StableChoice.weight(
+                                                        deduplicationKey, queue.brokerName())))
+                        .brokerName();
+        return writable.stream()
+                .filter(queue -> queue.brokerName().equals(group))
+                .collect(Collectors.toList());
+    }
+
+    boolean hasDuplicateWindow() {
+        return hasDuplicateWindow;
     }
 
     /** Returns the queues with read permission, in {@link #ORDER}. */

@@ -324,7 +324,8 @@ final class RouteResponses {
                 topic.readQueues(),
                 topic.writeQueues(),
                 isOffered ? all : all & ~QueueData.PERM_WRITE,
-                topic.systemFlag());
+                topic.systemFlag(),
+                topic.hasDuplicateWindow());
     }
 
     private int permissions(GroupRoute group, TopicRoute topic) {

@@ -60,6 +60,12 @@ public final class WaystationRequestCode {
     public static final int RELEASE_DELIVERIES = 21646;
 
     /**
+     * The request for the number of {@code messages} that a {@code consumerGroup} has not consumed
+     * in a {@code topic} and its POP retry topics.
+     */
+    public static final int GET_BACKLOG = 21647;
+
+    /**
      * The request for a text table with a replica's disk space, and with the sizes of at most
      * {@code limit} topics and JMS destinations whose names contain the field {@code name}.
      */
@@ -113,6 +119,18 @@ public final class WaystationRequestCode {
 
     /** The field of a GET_MAX_OFFSET response with the broker's time, in epoch ms. */
     public static final String TIME_FIELD = "waystationTime";
+
+    /**
+     * The field of a POP request with the store time, in epoch ms, from which a new consumer group
+     * reads; or {@link #START_AT_CREATION}.
+     */
+    public static final String START_FIELD = "waystationStart";
+
+    /** The value of {@link #START_FIELD} for the time at which an operator created the group. */
+    public static final long START_AT_CREATION = -1;
+
+    /** The field of a POP response with the number of messages that the filter has rejected. */
+    public static final String FILTERED_FIELD = "waystationFiltered";
 
     private WaystationRequestCode() {}
 }

@@ -39,6 +39,10 @@ final class DeliveryFields {
         fields.put("keys", message.keys());
         fields.put("orderingKey", message.messageGroup());
         fields.put("properties", message.properties());
+        Optional.ofNullable(message.properties().get(Outgoing.CONTENT_TYPE))
+                .ifPresent(type -> fields.put("contentType", type));
+        Optional.ofNullable(message.properties().get(Outgoing.CONTENT_ENCODING))
+                .ifPresent(encoding -> fields.put("contentEncoding", encoding));
         byte[] stored = new byte[message.body().remaining()];
         message.body().duplicate().get(stored);
         Optional<byte[]> plain = plain(stored, message.compression());

@@ -48,8 +48,11 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject>
         int bodyBytesMax;
         boolean isComplete;
 
-        /** The rest of a refused request is discarded, so that the client gets to read why. */
-        @Nullable Response refusal;
+        /**
+         * A response that the request's head decides. The rest is discarded, so that the client
+         * gets to read it.
+         */
+        @Nullable Response early;
 
         Exchange(HttpRequest head) {
             this.head = head;
@@ -85,7 +88,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject>
         try {
             read(current, part);
         } catch (RuntimeException e) {
-            current.refusal = Response.of(e);
+            current.early = Response.of(e);
         }
         if (part instanceof LastHttpContent) {
             run(current);
@@ -102,10 +105,14 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject>
     private void read(Exchange current, HttpObject part) {
         if (part instanceof HttpRequest head) {
             connection.describeClient(head.headers().get(HttpHeaderNames.USER_AGENT, ""));
+            current.early = PublicRoutes.respond(head, connection);
+            if (current.early != null) {
+                return;
+            }
             current.bodyBytesMax = session(head).producer().bodyBytesMax();
             checkLength(current, HttpUtil.getContentLength(head, 0L));
         }
-        if (part instanceof HttpContent content && current.refusal == null) {
+        if (part instanceof HttpContent content && current.early == null) {
             int bytes = content.content().readableBytes();
             checkLength(current, (long) current.body.size() + bytes);
             if (!connection.reserveRequestBytes(bytes)) {
@@ -126,12 +133,12 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject>
     }
 
     private void answerExpectation(Exchange current) {
-        if (current.refusal == null) {
+        if (current.early == null) {
             channel.writeAndFlush(
                     new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
         } else {
             isLast = true;
-            respond(current, current.refusal);
+            respond(current, current.early);
         }
     }
 
@@ -147,8 +154,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject>
     }
 
     private CompletionStage<Response> operate(Exchange current) {
-        if (current.refusal != null) {
-            return CompletableFuture.completedFuture(current.refusal);
+        if (current.early != null) {
+            return CompletableFuture.completedFuture(current.early);
         }
         try {
             Request request =

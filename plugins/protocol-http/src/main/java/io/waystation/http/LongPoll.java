@@ -2,9 +2,10 @@ package io.waystation.http;
 
 import io.waystation.spi.protocol.ProtocolException;
 import io.waystation.spi.protocol.ProtocolException.Reason;
+import io.waystation.spi.protocol.topic.GroupStart;
 import io.waystation.spi.protocol.topic.ReceiveRequest;
+import io.waystation.spi.protocol.topic.Received;
 import io.waystation.spi.protocol.topic.TopicConsumer;
-import io.waystation.spi.protocol.topic.TopicDelivery;
 import io.waystation.spi.protocol.topic.TopicQueues;
 
 import org.jspecify.annotations.Nullable;
@@ -31,15 +32,19 @@ final class LongPoll {
     private final List<String> groups = new ArrayList<>();
     private final BooleanSupplier isEnding;
     private final long deadlineNs;
-    private final CompletableFuture<List<TopicDelivery>> result = new CompletableFuture<>();
+    private final GroupStart start;
+    private final CompletableFuture<Received> result = new CompletableFuture<>();
     private int turn;
+    private long skipped;
     private boolean hasResponse;
 
     LongPoll(
             TopicConsumer consumer,
             ReceiveRequest wanted,
+            GroupStart start,
             List<TopicQueues> route,
             BooleanSupplier isEnding) {
+        this.start = start;
         this.consumer = consumer;
         this.wanted = wanted;
         this.isEnding = isEnding;
@@ -50,7 +55,7 @@ final class LongPoll {
         Collections.shuffle(groups);
     }
 
-    CompletionStage<List<TopicDelivery>> run() {
+    CompletionStage<Received> run() {
         if (groups.isEmpty()) {
             throw new ProtocolException(Reason.FORBIDDEN, "the topic is not readable");
         }
@@ -73,24 +78,26 @@ final class LongPoll {
                                 wanted.messagesMax(),
                                 wanted.invisibleMs(),
                                 waitMs,
-                                wanted.attemptId()))
+                                wanted.attemptId()),
+                        start)
                 .whenComplete(this::proceed);
     }
 
-    private void proceed(List<TopicDelivery> deliveries, @Nullable Throwable failure) {
+    private void proceed(Received received, @Nullable Throwable failure) {
         hasResponse |= failure == null;
+        skipped += failure == null ? received.skipped() : 0;
         boolean isOver =
                 isEnding.getAsBoolean()
                         || groups.size() == 1
                         || (turn >= groups.size() && remainingMs() == 0);
-        if (failure == null && !deliveries.isEmpty()) {
-            result.complete(deliveries);
+        if (failure == null && !received.deliveries().isEmpty()) {
+            result.complete(new Received(received.deliveries(), skipped));
         } else if (failure != null
                 && (!isUnavailable(failure)
                         || (!hasResponse && (isOver || turn >= groups.size())))) {
             result.completeExceptionally(failure);
         } else if (isOver) {
-            result.complete(List.of());
+            result.complete(new Received(List.of(), skipped));
         } else {
             poll();
         }

@@ -59,6 +59,14 @@ final class Request {
         return body;
     }
 
+    /** Returns this request, and refuses it if it has a body. */
+    Request withoutBody() {
+        if (body.hasRemaining()) {
+            throw invalid("this request takes its arguments in the query, and has no body");
+        }
+        return this;
+    }
+
     /** Returns a header's value, or an empty string. */
     String header(String name) {
         return head.headers().get(name, "");

@@ -35,17 +35,33 @@ record Response(HttpResponseStatus status, byte[] json, Runnable onLost) {
     }
 
     static Response of(Throwable failure) {
+        return of(failure, Map.of());
+    }
+
+    /** Returns an error with further fields. */
+    static Response of(Throwable failure, Map<String, ?> details) {
+        Map<String, Object> fields = describe(failure);
+        fields.putAll(details);
+        HttpResponseStatus status =
+                unwrap(failure) instanceof ProtocolException known
+                        ? statusOf(known.reason())
+                        : HttpResponseStatus.INTERNAL_SERVER_ERROR;
+        return new Response(status, encode(fields), () -> {});
+    }
+
+    /** Returns the fields of an error. */
+    static Map<String, Object> describe(Throwable failure) {
         if (unwrap(failure) instanceof ProtocolException known) {
-            return error(
-                    statusOf(known.reason()),
-                    known.reason().name(),
-                    String.valueOf(known.getMessage()));
+            return new TreeMap<>(
+                    Map.of(
+                            "code",
+                            known.reason().name(),
+                            "message",
+                            String.valueOf(known.getMessage())));
         }
         LOG.error("Failed to serve an HTTP request", failure);
-        return error(
-                HttpResponseStatus.INTERNAL_SERVER_ERROR,
-                "INTERNAL",
-                "the request failed; see the node's log");
+        return new TreeMap<>(
+                Map.of("code", "INTERNAL", "message", "the request failed; see the node's log"));
     }
 
     static Throwable unwrap(Throwable failure) {

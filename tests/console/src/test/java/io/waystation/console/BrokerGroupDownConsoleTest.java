@@ -51,9 +51,9 @@ final class BrokerGroupDownConsoleTest {
 
             cluster.nodes().kill("n2");
             browser.go("/broker-groups");
-browser.seeText("#problem", "The controller has no leader");
-// A page that was loaded before the leader was lost keeps its rows.
-browser.go("/broker-groups");
+            browser.seeText("#problem", "The controller has no leader");
+            // A page that was loaded before the leader was lost keeps its rows.
+            browser.go("/broker-groups");
             browser.seeText(".view", "Unknown, because a part of the cluster");
             assertFalse(browser.sees(".view", "No entries"));
             browser.picture("broker-groups-without-a-quorum");

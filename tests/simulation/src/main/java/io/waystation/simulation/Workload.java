@@ -173,7 +173,8 @@ final class Workload {
                 true,
                 15,
                 0,
-                List.of());
+                List.of(),
+                0);
     }
 
     private void trim(GroupEngine engine) {

@@ -46,6 +46,7 @@ final class RequestPermissions {
                     RequestCode.LITE_PULL_MESSAGE,
                     RequestCode.POP_MESSAGE,
                     RequestCode.NOTIFICATION,
+                    WaystationRequestCode.GET_BACKLOG,
                     RequestCode.QUERY_CONSUMER_OFFSET,
                     RequestCode.UPDATE_CONSUMER_OFFSET ->
                     checkConsume(

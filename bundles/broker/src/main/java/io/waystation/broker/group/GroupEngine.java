@@ -214,14 +214,16 @@ public final class GroupEngine {
                 new DeletionLog(view, overlay, pipeline, clock, isEverySiteAtLevel4);
         topics =
                 new TopicWriter(
-                        () -> settings.rules().topics(),
                         overlay,
                         pipeline,
                         offsets,
                         limits,
                         deletions,
-                        listeners.topics()::mayCreateTopic,
-                        commands);
+                        new TopicWriter.Context(
+                                () -> settings.rules().topics(),
+                                listeners.topics()::mayCreateTopic,
+                                () -> levels.isAtLevel6() ? clock.wallMs() : 0,
+                                commands));
         TopicMeter meter =
                 new TopicMeter(
                         state, store, pendingState.bytes(), this::retentionService, executor);

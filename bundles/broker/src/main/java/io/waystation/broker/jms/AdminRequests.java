@@ -69,7 +69,7 @@ final class AdminRequests {
         caller.requireAdministrator();
         switch (command(request.get(JmsField.NAME))) {
             case BROWSE -> new Browser(store).page(destination(request).queue(), request, reply);
-            case PURGE -> new BulkTransfer(store, request, reply).purge();
+            case PURGE -> clients.purge(request, reply);
             case MOVE ->
                     new BulkTransfer(store, request, reply)
                             .moveTo(

@@ -1,6 +1,5 @@
 package io.waystation.broker.jms;
 
-import io.waystation.broker.group.alarm.IgnoredProperties;
 import io.waystation.broker.group.config.GroupSetup;
 import io.waystation.broker.group.jms.JmsPorts;
 import io.waystation.broker.jms.bridge.Bridges;
@@ -108,7 +107,7 @@ final class JmsMaster {
                 new ClientRequests(
                         store,
                         new DestinationStorage(ports.storage(), ports.view()),
-                        new IgnoredProperties(ports.alarms(), clock),
+                        ports.alarms(),
                         cluster + "/" + setup.group(),
                         wakeUp);
 

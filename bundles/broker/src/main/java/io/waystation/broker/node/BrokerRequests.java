@@ -118,7 +118,7 @@ final class BrokerRequests implements RequestHandler {
                         new TopicSummaryProcessor(
                                 engine.storage(),
                                 engine.retention().policies(),
-                                context.traffic().senders()));
+                                context.traffic()));
         this.deadLetters =
                 new DeadLetterProcessor(context, engine.sends(), engine.deadLetters(), sessions);
         this.heads =
@@ -290,6 +290,7 @@ final class BrokerRequests implements RequestHandler {
                     deadLetters.listPending(channel, request);
             case WaystationRequestCode.LIST_QUEUE_HEADS -> heads.list(channel, request);
             case WaystationRequestCode.LIST_CONSUMER_DELAYS -> heads.delays(channel, request);
+            case WaystationRequestCode.GET_BACKLOG -> backlogs.ofReader(channel, request);
             case RequestCode.GET_CONSUME_STATS -> backlogs.ofGroup(channel, request);
             case RequestCode.GET_BROKER_CONSUME_STATS -> backlogs.ofBroker(channel, request);
             case RequestCode.QUERY_CONSUME_TIME_SPAN -> backlogs.timeSpan(channel, request);

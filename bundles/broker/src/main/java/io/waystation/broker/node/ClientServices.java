@@ -112,7 +112,7 @@ final class ClientServices implements AutoCloseable {
                         engine.master(),
                         sessions,
                         expiry::start);
-        pops = new PopProcessor(context, engine.pops(), sessions, expiry::start);
+        pops = new PopProcessor(context, engine.pops(), sessions, engine.alarms(), expiry::start);
         redelivery = new PopRedelivery(context, engine.alarms(), engine.pops(), engine.offsets());
         transactions = new TransactionProcessor(context, engine.pending(), sessions);
         deduplicator = new SendDeduplicator(engine.view(), engine.master(), storeHost, clock);

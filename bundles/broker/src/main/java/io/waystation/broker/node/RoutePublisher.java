@@ -277,13 +277,17 @@ public final class RoutePublisher {
     }
 
     private TopicRoute route(TopicSettings topic) {
+        int flags =
+                topic.permissions()
+                        & ~(TopicSettings.MESSAGE_TYPE | TopicSettings.DUPLICATE_WINDOW);
         return durability.announce(
                 new TopicRoute(
                         topic.name(),
                         topic.readQueues(),
                         topic.writeQueues(),
-                        topic.permissions()
-                                & ~(TopicSettings.MESSAGE_TYPE | TopicSettings.DUPLICATE_WINDOW),
+                        topic.duplicateWindowSeconds() > 0
+                                ? flags | TopicRoute.DUPLICATE_WINDOW
+                                : flags,
                         topic.systemFlag()));
     }
 }

@@ -42,8 +42,17 @@ public final class Traffic {
     private final Map<String, Series> bytesByTopic = new ConcurrentHashMap<>();
     private final Map<String, Series> bytesByReader = new ConcurrentHashMap<>();
     private final Map<String, Series> sentBackByReader = new ConcurrentHashMap<>();
+    private final Series repeats = new Series();
+    private final Map<String, Series> repeatsByTopic = new ConcurrentHashMap<>();
+    private final Map<String, Series> skippedByGroup = new ConcurrentHashMap<>();
     private final List<Map<String, Series>> tables =
-            List.of(inByTopic, outByReader, bytesByTopic, bytesByReader, sentBackByReader);
+            List.of(
+                    inByTopic,
+                    outByReader,
+                    bytesByTopic,
+                    bytesByReader,
+                    sentBackByReader,
+                    repeatsByTopic);
     private final RequestStatistics requests = new RequestStatistics();
     private final Acknowledgements acknowledgements = new Acknowledgements();
     private final Senders senders;
@@ -87,6 +96,31 @@ public final class Traffic {
         waitedUs.add(TimeUnit.NANOSECONDS.toMicros(waitedNs) * messages);
     }
 
+    /** Counts messages that were acknowledged, but not stored, because they are repeats. */
+    public void repeated(String topic, int messages) {
+        repeats.add(messages);
+        count(repeatsByTopic, topic, messages);
+    }
+
+    public long repeatsOf(String topic) {
+        return total(repeatsByTopic.get(topic));
+    }
+
+    /** Counts the messages that a consumer group has passed because its filter rejects them. */
+    public void skipped(String group, long messages) {
+        if (messages > 0) {
+            count(skippedByGroup, group, messages);
+        }
+    }
+
+    public long skippedBy(String group) {
+        return total(skippedByGroup.get(group));
+    }
+
+    private static long total(@Nullable Series series) {
+        return series == null ? 0 : series.total();
+    }
+
     public void read(String topic, String group, int messages, long bytes) {
         String reader = reader(topic, group);
         if (!topic.equals(Names.TRACE_TOPIC) && !SystemGroups.contains(group)) {
@@ -108,6 +142,7 @@ public final class Traffic {
 
     /** Adds rates, sizes and latencies under the keys of RocketMQ's runtime information. */
     public void addTo(Map<String, String> table) {
+        table.put("waystation.repeats", Long.toString(repeats.total()));
         table.put("putTps", in.rates());
         table.put("getTransferredTps", out.rates());
         // RocketMQ 4.x uses this misspelled key.

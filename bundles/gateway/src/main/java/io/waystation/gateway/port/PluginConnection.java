@@ -301,6 +301,11 @@ final class PluginConnection extends ChannelDuplexHandler implements ClientConne
     }
 
     @Override
+    public boolean reachesMaster() {
+        return sessions.reachesMaster();
+    }
+
+    @Override
     public void describeClient(String text) {
         version = text.substring(0, Math.min(text.length(), VERSION_CHARS_MAX));
     }

@@ -1,10 +1,15 @@
 package io.waystation.gateway.session;
 
 import io.waystation.spi.protocol.ProtocolException;
+import io.waystation.spi.protocol.topic.Backlog;
 import io.waystation.spi.protocol.topic.GroupPolicy;
+import io.waystation.spi.protocol.topic.GroupStart;
 import io.waystation.spi.protocol.topic.ReceiveRequest;
+import io.waystation.spi.protocol.topic.Received;
 import io.waystation.spi.protocol.topic.TopicConsumer;
 import io.waystation.spi.protocol.topic.TopicDelivery;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -28,7 +33,71 @@ record GroupConsumer(
 
     @Override
     public CompletionStage<List<TopicDelivery>> receive(ReceiveRequest request) {
-        return session.run("receive", () -> receives.receive(group, request));
+        return session.run(
+                "receive",
+                () ->
+                        receives.receive(group, request, new GroupStart.Usual())
+                                .thenApply(Received::deliveries));
+    }
+
+    @Override
+    public CompletionStage<Received> receive(ReceiveRequest request, GroupStart start) {
+        return session.run("receive", () -> receives.receive(group, request, start));
+    }
+
+    @Override
+    public CompletionStage<Backlog> backlog(String topic, long timeoutMs) {
+        return session.run(
+                "backlog",
+                () -> new BacklogQuery(links, group, topic).run(MasterCall.deadlineNs(timeoutMs)));
+    }
+
+    @Override
+    public CompletionStage<List<Boolean>> acknowledgeAll(
+            String topic, List<String> receipts, long timeoutMs) {
+        return session.run(
+                "acknowledge",
+                () -> acknowledgeEach(topic, receipts, MasterCall.deadlineNs(timeoutMs)));
+    }
+
+    private CompletableFuture<List<Boolean>> acknowledgeEach(
+            String topic, List<String> receipts, long deadlineNs) {
+        for (int i = 0; i < receipts.size(); i++) {
+            if (Receipt.parse(receipts.get(i)).isEmpty()) {
+                throw Failures.invalid("receipt " + (i + 1) + " is malformed");
+            }
+        }
+        List<CompletableFuture<Boolean>> results =
+                receipts.stream()
+                        .map(
+                                receipt ->
+                                        take(topic, receipt)
+                                                .acknowledge(links, deadlineNs)
+                                                .handle(GroupConsumer::wasOpen))
+                        .toList();
+        return CompletableFuture.allOf(results.toArray(CompletableFuture[]::new))
+                .handle((_, thrown) -> outcomes(results, thrown));
+    }
+
+    private static boolean wasOpen(Void settled, @Nullable Throwable thrown) {
+        if (thrown != null
+                && Failures.of(thrown).reason() != ProtocolException.Reason.RECEIPT_INVALID) {
+            throw Failures.of(thrown);
+        }
+        return thrown == null;
+    }
+
+    private static List<Boolean> outcomes(
+            List<CompletableFuture<Boolean>> results, @Nullable Throwable thrown) {
+        if (thrown == null) {
+            return results.stream().map(CompletableFuture::resultNow).toList();
+        }
+        ProtocolException failure = Failures.of(thrown);
+        throw results.stream().allMatch(CompletableFuture::isCompletedExceptionally)
+                ? failure
+                : new ProtocolException(
+                        ProtocolException.Reason.IN_DOUBT,
+                        "only some of the deliveries are settled: " + failure.getMessage());
     }
 
     @Override

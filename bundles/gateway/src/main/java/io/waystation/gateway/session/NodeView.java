@@ -30,6 +30,10 @@ public record NodeView(
     }
 
     /** Returns the pauses between a consumer's attempts, unless its group has its own. */
+    int delayDaysMax() {
+        return Integer.parseInt(settings.valueInForce("broker.timer.daysMax"));
+    }
+
     List<Long> retryDelaysMs() {
         return RetryDelays.parse(settings.valueInForce("broker.delay.levels"));
     }

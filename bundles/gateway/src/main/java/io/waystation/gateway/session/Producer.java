@@ -13,6 +13,7 @@ import io.waystation.wire.RequestCode;
 import io.waystation.wire.Serialization;
 import io.waystation.wire.header.SendRequestHeader;
 import io.waystation.wire.header.SendResponseHeader;
+import io.waystation.wire.message.Deduplication;
 import io.waystation.wire.message.Names;
 import io.waystation.wire.message.OffsetMessageId;
 import io.waystation.wire.message.PropertiesWriter;
@@ -24,12 +25,13 @@ import io.waystation.wire.net.MemoryShare;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
+import java.util.EnumSet;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /** A session's sends and transactions. Confined to its connection's thread. */
@@ -40,19 +42,40 @@ final class Producer implements TopicProducer {
     /** The estimated memory use of a send, excluding its body and properties. */
     private static final int SEND_BYTES = 512;
 
+    /** Leaves room for the properties that a broker adds. */
+    private static final int CHECKED_PROPERTY_BYTES_MAX = 32_000;
+
     private final Session session;
     private final MasterLinks links;
-    private final IntSupplier bodyBytesMax;
+    private final NodeView node;
 
-    Producer(Session session, MasterLinks links, IntSupplier bodyBytesMax) {
+    Producer(Session session, MasterLinks links, NodeView node) {
         this.session = session;
         this.links = links;
-        this.bodyBytesMax = bodyBytesMax;
+        this.node = node;
     }
 
     @Override
     public int bodyBytesMax() {
-        return bodyBytesMax.getAsInt();
+        return node.bodyBytesMax();
+    }
+
+    @Override
+    public boolean hasDuplicateWindow(String topic) {
+        return links.routes().hasDuplicateWindow(topic);
+    }
+
+    @Override
+    public void check(TopicMessage message) {
+        if (new Send(message, false, 0).properties.remaining() > CHECKED_PROPERTY_BYTES_MAX) {
+            throw Failures.invalid(
+                    "the properties have more than " + CHECKED_PROPERTY_BYTES_MAX + " bytes");
+        }
+        if (message.deliverAtMs() - System.currentTimeMillis()
+                > TimeUnit.DAYS.toMillis(node.delayDaysMax())) {
+            throw Failures.invalid(
+                    "the delivery time must be at most " + node.delayDaysMax() + " days from now");
+        }
     }
 
     @Override
@@ -130,7 +153,8 @@ final class Producer implements TopicProducer {
         private final boolean isHalf;
         private final long deadlineNs;
         private final ByteBuffer properties;
-        private @Nullable GroupName previous;
+        private final @Nullable String key;
+        private @Nullable GroupName failed;
 
         Send(TopicMessage message, boolean isHalf, long timeoutMs) {
             this.message = message;
@@ -143,9 +167,10 @@ final class Producer implements TopicProducer {
                         PropertyName.PRODUCER_GROUP, Names.PUBLISHERS_PREFIX + message.topic());
             }
             properties = writer.view();
-        }
-
-        CompletableFuture<SendResult> start() {
+            key =
+                    isHalf || message.deliverAtMs() != 0
+                            ? null
+                            : Deduplication.keyOf(message.properties());
             int length = message.body().remaining();
             if (length > bodyBytesMax()) {
                 throw new ProtocolException(
@@ -153,8 +178,11 @@ final class Producer implements TopicProducer {
                         "the body has %d bytes, more than the %d allowed by broker.message.bytesMax"
                                 .formatted(length, bodyBytesMax()));
             }
+        }
+
+        CompletableFuture<SendResult> start() {
             MemoryShare memory = links.caller().memory();
-            long bytes = (long) SEND_BYTES + length + properties.remaining();
+            long bytes = (long) SEND_BYTES + message.body().remaining() + properties.remaining();
             if (!memory.reserveRequestBytes(bytes)) {
                 throw new ProtocolException(Reason.BUSY, "too many bytes are waiting to be stored");
             }
@@ -164,11 +192,26 @@ final class Producer implements TopicProducer {
 
         private CompletableFuture<SendResult> attempt() {
             Routes.Target target =
-                    links.routes().target(message.topic(), message.messageGroup(), previous);
-            previous = target.group();
+                    links.routes().target(message.topic(), message.messageGroup(), key, failed);
+            failed = target.group();
             return MasterCall.succeeded(
-                    links.to(target.group()).call(() -> request(target), deadlineNs),
-                    response -> result(target.group(), SendResponseHeader.decode(response)));
+                            links.to(target.group()).call(() -> request(target), deadlineNs),
+                            response -> result(target.group(), SendResponseHeader.decode(response)))
+                    .whenComplete((_, thrown) -> returnIfInDoubt(thrown));
+        }
+
+        /**
+         * Only the group that may have the message, or is still storing its original, can recognize
+         * a repeat.
+         */
+        private void returnIfInDoubt(@Nullable Throwable thrown) {
+            if (thrown != null
+                    && key != null
+                    && links.routes().hasDuplicateWindow(message.topic())
+                    && EnumSet.of(Reason.IN_DOUBT, Reason.BUSY)
+                            .contains(Failures.of(thrown).reason())) {
+                failed = null;
+            }
         }
 
         private RemotingCommand request(Routes.Target target) {
@@ -203,7 +246,8 @@ final class Producer implements TopicProducer {
             return new SendResult(
                     header.queueOffset(),
                     Objects.requireNonNullElse(header.recallHandle(), ""),
-                    transactionId);
+                    transactionId,
+                    header.isRepeat(0));
         }
     }
 }

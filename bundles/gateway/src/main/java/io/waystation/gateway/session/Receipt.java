@@ -6,6 +6,7 @@ import io.waystation.spi.protocol.ProtocolException;
 import io.waystation.spi.protocol.ProtocolException.Reason;
 import io.waystation.wire.message.PopCheck;
 
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -28,21 +29,30 @@ record Receipt(
             Set.of(PopCheck.NORMAL, PopCheck.RETRY, PopCheck.RETRY_V2);
 
     static Receipt decode(String text) {
+        return parse(text)
+                .orElseThrow(
+                        () ->
+                                new ProtocolException(
+                                        Reason.RECEIPT_INVALID, "this is not a receipt"));
+    }
+
+    static Optional<Receipt> parse(String text) {
         String[] parts = text.split("\\.", PARTS + 1);
         try {
             if (parts.length == PARTS && parts[0].equals(VERSION) && MARKS.contains(parts[2])) {
-                return new Receipt(
-                        new GroupName(parts[1]),
-                        parts[2],
-                        Integer.parseInt(parts[3]),
-                        Long.parseLong(parts[4]),
-                        Long.parseLong(parts[5]),
-                        Long.parseLong(parts[6]));
+                return Optional.of(
+                        new Receipt(
+                                new GroupName(parts[1]),
+                                parts[2],
+                                Integer.parseInt(parts[3]),
+                                Long.parseLong(parts[4]),
+                                Long.parseLong(parts[5]),
+                                Long.parseLong(parts[6])));
             }
         } catch (NumberFormatException | WaystationException e) {
-            // Fall through to the common error.
+            // It is malformed.
         }
-        throw new ProtocolException(Reason.RECEIPT_INVALID, "this is not a receipt");
+        return Optional.empty();
     }
 
     String encode() {

@@ -4,11 +4,14 @@ import io.waystation.spi.GroupName;
 import io.waystation.spi.protocol.ProtocolException;
 import io.waystation.spi.protocol.ProtocolException.Reason;
 import io.waystation.spi.protocol.topic.GroupPolicy;
+import io.waystation.spi.protocol.topic.GroupStart;
 import io.waystation.spi.protocol.topic.ReceiveRequest;
+import io.waystation.spi.protocol.topic.Received;
 import io.waystation.spi.protocol.topic.TopicDelivery;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
 import io.waystation.wire.ResponseCode;
+import io.waystation.wire.WaystationRequestCode;
 import io.waystation.wire.body.SubscriptionData;
 import io.waystation.wire.body.SubscriptionGroupConfig;
 import io.waystation.wire.header.RouteRequestHeader;
@@ -40,7 +43,9 @@ final class Receives {
     private static final long RELEASE_TIMEOUT_MS = 5_000;
     private static final long CREATION_POLL_MS = 100;
     private static final int POLICIES_MAX = 1_024;
+    private static final int FROM_EARLIEST = 0;
     private static final int FROM_LATEST = 1;
+    private static final GroupStart EARLIEST = new GroupStart.At(0);
 
     private final NodeView node;
     private final MasterLinks links;
@@ -108,18 +113,18 @@ final class Receives {
         return policy;
     }
 
-    CompletableFuture<List<TopicDelivery>> receive(String group, ReceiveRequest request) {
+    CompletableFuture<Received> receive(String group, ReceiveRequest request, GroupStart start) {
         if (request.invisibleMs() != ReceiveRequest.RENEWED) {
             checkInvisibleTime(request.invisibleMs(), 1);
         }
         if (isDraining) {
-            return CompletableFuture.completedFuture(List.of());
+            return CompletableFuture.completedFuture(new Received(List.of(), 0));
         }
-        Receive receive = new Receive(group, request);
+        Receive receive = new Receive(group, request, start);
         CompletableFuture<GroupPolicy> policy = policy(group, request.topic(), receive.deadlineNs);
         waiting.add(receive);
         policy.thenCompose(receive::poll).whenComplete(receive::finish);
-        return receive.result;
+        return receive.result.thenApply(deliveries -> new Received(deliveries, receive.skipped));
     }
 
     CompletableFuture<?> release(OpenDelivery delivery) {
@@ -141,8 +146,11 @@ final class Receives {
         private final long waitEndNs;
         private @Nullable MasterLink link;
         private long responseId;
+        private final GroupStart start;
+        private long skipped;
 
-        Receive(String group, ReceiveRequest request) {
+        Receive(String group, ReceiveRequest request, GroupStart start) {
+            this.start = start;
             this.group = group;
             this.request = request;
             brokerGroup = Failures.brokerGroup(request.brokerGroup());
@@ -188,6 +196,9 @@ final class Receives {
                     .thenApply(
                             response -> {
                                 try {
+                                    skipped +=
+                                            response.optionalLong(
+                                                    WaystationRequestCode.FILTERED_FIELD, 0);
                                     return switch (response.code()) {
                                         case ResponseCode.SUCCESS ->
                                                 deliveries(response, subscription);
@@ -217,12 +228,21 @@ final class Receives {
                                             TimeUnit.NANOSECONDS.toMillis(
                                                     waitEndNs - System.nanoTime())))
                             .add("bornTime", System.currentTimeMillis())
-                            .add("initMode", FROM_LATEST)
+                            .add("initMode", start.equals(EARLIEST) ? FROM_EARLIEST : FROM_LATEST)
                             .add("expType", subscription.expressionType())
                             .add("exp", subscription.expression())
                             .add("order", policy.isOrdered())
                             .add("attemptId", request.attemptId())
                             .add(RouteRequestHeader.ZONE_NAME, links.routes().zone());
+            switch (start) {
+                case GroupStart.Usual _ -> {}
+                case GroupStart.Creation _ ->
+                        pop.add(
+                                WaystationRequestCode.START_FIELD,
+                                WaystationRequestCode.START_AT_CREATION);
+                case GroupStart.At at ->
+                        pop.add(WaystationRequestCode.START_FIELD, Math.max(0, at.timeMs()));
+            }
             if (isRenewed()) {
                 responseId = holder.mark(pop, attempt, policy.isOrdered());
             }
@@ -239,6 +259,7 @@ final class Receives {
             for (TopicDelivery delivery :
                     PopResponses.decode(response, request.topic(), brokerGroup)) {
                 if (isHashCollision(delivery, subscription)) {
+                    skipped++;
                     open(delivery).acknowledge(links, MasterCall.deadlineNs(RELEASE_TIMEOUT_MS));
                 } else {
                     wanted.add(delivery);

@@ -10,6 +10,7 @@ import io.waystation.spi.route.RouteRegistry;
 import io.waystation.spi.route.TopicRoute;
 import io.waystation.wire.body.QueueData;
 import io.waystation.wire.message.Names;
+import io.waystation.wire.message.StableChoice;
 
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +28,7 @@ import java.util.function.Predicate;
  * Finds masters and chooses queues for one client, from this node's name server. Not thread-safe.
  */
 final class Routes {
-    private static final long MASTER_ID = 0;
+    static final long MASTER_ID = 0;
     private static final int ANY_QUEUE = -1;
 
     private final NodeView node;
@@ -140,10 +141,12 @@ final class Routes {
      * Chooses where to send a message.
      *
      * @param messageGroup the key of ordered messages; empty for others
+     * @param key the deduplication key, or null
      * @param failed the group that failed the previous attempt, which is avoided unless order
      *     forbids it
      */
-    Target target(String topic, String messageGroup, @Nullable GroupName failed) {
+    Target target(
+            String topic, String messageGroup, @Nullable String key, @Nullable GroupName failed) {
         Map<GroupName, TopicRoute> all = require(topic);
         List<Map.Entry<GroupName, TopicRoute>> groups =
                 all.entrySet().stream()
@@ -157,11 +160,7 @@ final class Routes {
             throw new ProtocolException(Reason.FORBIDDEN, "topic " + topic + cause);
         }
         if (!messageGroup.isEmpty()) {
-            Map.Entry<GroupName, TopicRoute> chosen =
-                    Collections.max(
-                            groups,
-                            Comparator.comparingLong(
-                                    each -> StableChoice.weight(messageGroup, each.getKey())));
+            Map.Entry<GroupName, TopicRoute> chosen = groupOf(messageGroup, groups);
             int queues = chosen.getValue().writeQueues();
             return new Target(chosen.getKey(), StableChoice.queue(messageGroup, queues), queues);
         }
@@ -171,9 +170,23 @@ final class Routes {
             if (groups.getFirst().getValue().isLocalFirst()) {
                 groups = prefer(groups, this::isInClientsZone);
             }
+            if (key != null && hasDuplicateWindow(topic)) {
+                groups = List.of(groupOf(key, groups));
+            }
         }
         Map.Entry<GroupName, TopicRoute> next = groups.get(Math.floorMod(turn++, groups.size()));
         return new Target(next.getKey(), ANY_QUEUE, next.getValue().writeQueues());
+    }
+
+    private static Map.Entry<GroupName, TopicRoute> groupOf(
+            String key, List<Map.Entry<GroupName, TopicRoute>> groups) {
+        return Collections.max(
+                groups,
+                Comparator.comparingLong(each -> StableChoice.weight(key, each.getKey().value())));
+    }
+
+    boolean hasDuplicateWindow(String topic) {
+        return registry.queues(topic).values().stream().anyMatch(TopicRoute::hasDuplicateWindow);
     }
 
     private boolean isInClientsZone(GroupName group) {

@@ -46,7 +46,7 @@ final class Session implements ClientSession {
         renewals = new Renewals(links);
         holder = new Holder(identity.clientId(), links, renewals, limit);
         receives = new Receives(node, links, renewals, holder);
-        producer = new Producer(this, links, node::bodyBytesMax);
+        producer = new Producer(this, links, node);
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.waystation.spi.protocol.ClientSession;
 import io.waystation.spi.protocol.ProtocolException;
 import io.waystation.spi.protocol.ProtocolException.Reason;
 import io.waystation.spi.protocol.RequestSignature;
+import io.waystation.wire.message.Names;
 
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +50,14 @@ public final class Sessions {
         this.node = node;
         this.caller = caller;
         certificate = new ConnectionCertificate(node.access());
+    }
+
+    /** Implements {@link io.waystation.spi.protocol.ClientConnection#reachesMaster}. */
+    public boolean reachesMaster() {
+        // Every master publishes the trace topic.
+        return node.routes().queues(Names.TRACE_TOPIC).keySet().stream()
+                .flatMap(group -> node.routes().replicas(group).stream())
+                .anyMatch(replica -> replica.brokerId() == Routes.MASTER_ID);
     }
 
     public ConnectionCertificate certificate() {

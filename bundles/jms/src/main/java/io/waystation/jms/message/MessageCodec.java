@@ -69,6 +69,7 @@ public final class MessageCodec {
                 .with(JmsField.CORRELATION_ID, message.getJMSCorrelationID())
                 .with(JmsField.TYPE, message.getJMSType())
                 .with(JmsField.PROPERTIES, properties.isEmpty() ? null : properties)
+                .with(JmsField.NEVER_REPEAT, unless(false, message.cameFrom(destination)))
                 .with(JmsField.BODY_TYPE, message.bodyType())
                 .with(JmsField.BODY, message.encodeBody());
     }
@@ -98,7 +99,7 @@ public final class MessageCodec {
         message.setJMSRedelivered(deliveryCount > 1);
         message.properties().putAll(envelope.get(JmsField.PROPERTIES, Collections.emptyMap()));
         message.properties().put(DELIVERY_COUNT, deliveryCount);
-        message.markReceived(onAcknowledge);
+        message.markReceived(envelope.get(JmsField.DESTINATION), onAcknowledge);
         return message;
     }
 

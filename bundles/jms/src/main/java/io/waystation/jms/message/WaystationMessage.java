@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.waystation.jms.error.JmsExceptions;
+import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsBodyType;
 
 import org.jspecify.annotations.Nullable;
@@ -43,15 +44,24 @@ public class WaystationMessage implements Message {
     private boolean propertiesReadOnly;
     private boolean bodyReadOnly;
     private JmsExceptions.Action acknowledgement = () -> {};
+    private @Nullable JmsAddress origin;
 
     /**
      * Marks the message as received: makes it read-only, and registers the action that {@link
      * #acknowledge} runs.
+     *
+     * @param sentTo the destination to which the message was originally sent
      */
-    final void markReceived(JmsExceptions.Action onAcknowledge) {
+    final void markReceived(JmsAddress sentTo, JmsExceptions.Action onAcknowledge) {
+        origin = sentTo;
         propertiesReadOnly = true;
         bodyReadOnly = true;
         acknowledgement = onAcknowledge;
+    }
+
+    /** Returns whether sending this message would return it to where it came from. */
+    final boolean cameFrom(JmsAddress address) {
+        return address.equals(origin);
     }
 
     final Map<String, @Nullable Object> properties() {

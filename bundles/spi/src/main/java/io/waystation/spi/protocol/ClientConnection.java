@@ -64,4 +64,9 @@ public interface ClientConnection {
      * @param delta the number of bytes; a negative value releases them
      */
     void addResponseBytes(long delta);
+
+    /** Returns whether the node knows of a broker group that has a master. It needs no session. */
+    default boolean reachesMaster() {
+        return false;
+    }
 }

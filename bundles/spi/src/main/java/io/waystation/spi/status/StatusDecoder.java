@@ -50,7 +50,8 @@ record StatusDecoder(Map<String, String> table) {
                 first("msgGetTotalTodayNow"),
                 first("waitingSendBytes"),
                 text("sendLatencyUs"),
-                RateLimitCounts.listIn(table));
+                RateLimitCounts.listIn(table),
+                first(PREFIX + "repeats"));
     }
 
     private List<Client> clients() {

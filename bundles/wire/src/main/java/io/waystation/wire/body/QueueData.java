@@ -13,9 +13,21 @@ public final class QueueData {
     private final int writeQueueNums;
     private final int perm;
     private final int topicSysFlag;
+    private final boolean hasDuplicateWindow;
 
     public QueueData(
             String brokerName, int readQueueNums, int writeQueueNums, int perm, int topicSysFlag) {
+        this(brokerName, readQueueNums, writeQueueNums, perm, topicSysFlag, false);
+    }
+
+    public QueueData(
+            String brokerName,
+            int readQueueNums,
+            int writeQueueNums,
+            int perm,
+            int topicSysFlag,
+            boolean hasDuplicateWindow) {
+        this.hasDuplicateWindow = hasDuplicateWindow;
         this.brokerName = brokerName;
         this.readQueueNums = readQueueNums;
         this.writeQueueNums = writeQueueNums;
@@ -29,7 +41,8 @@ public final class QueueData {
                 in.intValue("readQueueNums", 0),
                 in.intValue("writeQueueNums", 0),
                 in.intValue("perm", 0),
-                in.intValue("topicSysFlag", 0));
+                in.intValue("topicSysFlag", 0),
+                in.bool("duplicateWindow", false));
     }
 
     void write(JsonWriter out) {
@@ -38,6 +51,9 @@ public final class QueueData {
                 .field("writeQueueNums", writeQueueNums)
                 .field("perm", perm)
                 .field("topicSysFlag", topicSysFlag);
+        if (hasDuplicateWindow) {
+            out.field("duplicateWindow", true);
+        }
     }
 
     public String brokerName() {
@@ -59,5 +75,10 @@ public final class QueueData {
 
     public int topicSysFlag() {
         return topicSysFlag;
+    }
+
+    /** Returns whether the group drops repeated sends. Only Waystation, from 1.2.0, says so. */
+    public boolean hasDuplicateWindow() {
+        return hasDuplicateWindow;
     }
 }

@@ -4,6 +4,8 @@ import io.waystation.wire.RemotingCommand;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.BitSet;
+
 /** Header of the response to a send. */
 public final class SendResponseHeader {
 
@@ -15,11 +17,17 @@ public final class SendResponseHeader {
     private static final String QUEUE_OFFSET = "queueOffset";
     private static final String TRANSACTION_ID = "transactionId";
 
+    /**
+     * Waystation's own field: a character for each message up to the last repeat, 1 for a repeat.
+     */
+    private static final String REPEATS = "repeats";
+
     private final String messageId;
     private final int queueId;
     private final long queueOffset;
     private final @Nullable String transactionId;
     private final @Nullable String recallHandle;
+    private final String repeats;
 
     private SendResponseHeader(RemotingCommand in) {
         messageId = in.requiredText(MSG_ID);
@@ -27,6 +35,7 @@ public final class SendResponseHeader {
         queueOffset = in.requiredLong(QUEUE_OFFSET);
         transactionId = in.optionalText(TRANSACTION_ID);
         recallHandle = in.optionalText(RECALL_HANDLE);
+        repeats = in.optionalText(REPEATS, "");
     }
 
     public static SendResponseHeader decode(RemotingCommand response) {
@@ -56,6 +65,15 @@ public final class SendResponseHeader {
                 .add("TRACE_ON", "true");
     }
 
+    /** Marks the messages of a send that were not stored because they are repeats, by index. */
+    public static RemotingCommand writeRepeats(RemotingCommand response, BitSet indexes) {
+        StringBuilder flags = new StringBuilder();
+        for (int i = 0; i < indexes.length(); i++) {
+            flags.append(indexes.get(i) ? '1' : '0');
+        }
+        return indexes.isEmpty() ? response : response.add(REPEATS, flags.toString());
+    }
+
     /** Adds the fields that clients read even when a send is refused. */
     public static RemotingCommand writeRefused(RemotingCommand response) {
         return response.add("MSG_REGION", "DefaultRegion").add("TRACE_ON", "true");
@@ -79,5 +97,10 @@ public final class SendResponseHeader {
 
     public @Nullable String recallHandle() {
         return recallHandle;
+    }
+
+    /** Returns whether the message at an index of the send was a repeat of a stored one. */
+    public boolean isRepeat(int index) {
+        return index < repeats.length() && repeats.charAt(index) == '1';
     }
 }

@@ -211,6 +211,13 @@ public final class JmsField<T> {
     public static final JmsField<List<JmsFields>> PRODUCERS =
             define(112, "PRODUCERS", FieldType.RECORDS);
 
+    /**
+     * True in an envelope, or in a request for all its envelopes, if a duplicate window must not
+     * drop the message, because its sender only moves it.
+     */
+    public static final JmsField<Boolean> NEVER_REPEAT =
+            define(113, "NEVER_REPEAT", FieldType.FLAG);
+
     final int tag;
     final FieldType<T> type;
     private final String name;

@@ -20,7 +20,7 @@ public final class JmsFigures {
     public static final JmsFigures NONE = new JmsFigures(0, 0, 0, 0, 0, 0, false);
 
     private static final int LENGTH_MIN = 7;
-    private static final int LENGTH = 9;
+    private static final int LENGTH = 10;
 
     private final long depth;
     private final long oldestAgeMs;
@@ -31,6 +31,7 @@ public final class JmsFigures {
     private final boolean isDeadLetterQueue;
     private final long dropped;
     private final long evicted;
+    private final long repeats;
 
     /** Creates the figures. See the accessors for their meaning. */
     public JmsFigures(
@@ -50,9 +51,10 @@ public final class JmsFigures {
         this.isDeadLetterQueue = isDeadLetterQueue;
         dropped = 0;
         evicted = 0;
+        repeats = 0;
     }
 
-    private JmsFigures(JmsFigures base, long dropped, long evicted) {
+    private JmsFigures(JmsFigures base, long dropped, long evicted, long repeats) {
         depth = base.depth;
         oldestAgeMs = base.oldestAgeMs;
         consumers = base.consumers;
@@ -62,6 +64,7 @@ public final class JmsFigures {
         isDeadLetterQueue = base.isDeadLetterQueue;
         this.dropped = dropped;
         this.evicted = evicted;
+        this.repeats = repeats;
     }
 
     /** Decodes the field {@code FIGURES}. Numbers that a later release appends are ignored. */
@@ -80,7 +83,8 @@ public final class JmsFigures {
                         numbers[4],
                         numbers[5],
                         numbers[6] != 0)
-                .plusLosses(numbers[7], numbers[8]);
+                .plusLosses(numbers[7], numbers[8])
+                .plusRepeats(numbers[9]);
     }
 
     /** Returns a new set of fields that holds these figures in {@code FIGURES}. */
@@ -97,7 +101,8 @@ public final class JmsFigures {
                             deadLettered,
                             isDeadLetterQueue ? 1 : 0,
                             dropped,
-                            evicted
+                            evicted,
+                            repeats
                         });
     }
 
@@ -112,14 +117,20 @@ public final class JmsFigures {
                         expired + other.expired,
                         deadLettered + other.deadLettered,
                         false)
-                .plusLosses(dropped + other.dropped, evicted + other.evicted);
+                .plusLosses(dropped + other.dropped, evicted + other.evicted)
+                .plusRepeats(repeats + other.repeats);
     }
 
     /**
      * Returns these figures with more {@link #dropped} messages and {@link #evicted} subscriptions.
      */
     public JmsFigures plusLosses(long messages, long subscriptions) {
-        return new JmsFigures(this, dropped + messages, evicted + subscriptions);
+        return new JmsFigures(this, dropped + messages, evicted + subscriptions, repeats);
+    }
+
+    /** Returns these figures with more {@link #repeats}. */
+    public JmsFigures plusRepeats(long sends) {
+        return new JmsFigures(this, dropped, evicted, repeats + sends);
     }
 
     /** Returns the number of unacknowledged messages: available, scheduled or being delivered. */
@@ -165,6 +176,13 @@ public final class JmsFigures {
     /** Returns the number of subscriptions that a policy has disconnected or expired. */
     public long evicted() {
         return evicted;
+    }
+
+    /**
+     * Returns the sends that the duplicate window has dropped. It restarts at 0 on a new master.
+     */
+    public long repeats() {
+        return repeats;
     }
 
     /**

@@ -1,5 +1,9 @@
 package io.waystation.wire.message;
 
+import org.jspecify.annotations.Nullable;
+
+import java.util.Map;
+
 /** The names and limits by which producers and operators have repeated sends stored once. */
 public final class Deduplication {
     /** The user property whose value identifies a send within its topic or JMS destination. */
@@ -18,4 +22,10 @@ public final class Deduplication {
     public static final String EXEMPT_GROUP = "waystation-console";
 
     private Deduplication() {}
+
+    /** Returns the deduplication key among a message's properties, or null if it has none. */
+    public static @Nullable String keyOf(Map<String, ? extends @Nullable Object> properties) {
+        Object key = properties.get(properties.containsKey(KEY) ? KEY : ARTEMIS_KEY);
+        return key == null || key.toString().isEmpty() ? null : key.toString();
+    }
 }

@@ -91,9 +91,13 @@ public final class HomeLink implements AutoCloseable {
         channel.onClose(listener);
     }
 
-    /** Stores encoded envelopes, either all or none. */
+    /** Stores encoded envelopes, either all or none, whatever deduplication keys they have. */
     public void send(List<byte[]> envelopes) {
-        call(JmsOperation.SEND, new JmsFields().with(JmsField.MESSAGES, envelopes));
+        call(
+                JmsOperation.SEND,
+                new JmsFields()
+                        .with(JmsField.MESSAGES, envelopes)
+                        .with(JmsField.NEVER_REPEAT, true));
     }
 
     /**

@@ -310,6 +310,38 @@ final class BridgeLossTest extends BridgeFixture {
     }
 
     @Test
+    void aWindowDropsNothingThatABridgeSetsAsideAgain() throws Exception {
+        admin.api().put("/jms/policies/%3E", Map.of("duplicateWindowMs", 600_000));
+        String name = admin.bridge(Vendor.ARTEMIS, "OUTBOUND", "window");
+        try (Application ours = connect()) {
+            for (int i = 0; i < COUNT; i++) {
+                Message object = ours.session.createObjectMessage(new File("f"));
+                if (i < 15) {
+                    object.setStringProperty(DUPLICATE_ID, "order-" + i);
+                }
+                ours.send(name, object);
+            }
+            admin.await(name, "setAside", COUNT);
+            admin.control(name, "retry");
+
+            String aside = "/jms/queues/waystation." + name + ".aside/messages";
+            BridgeAdmin.await(
+                    () ->
+                            admin
+                                    .api()
+                                    .get(aside)
+                                    .findValuesAsText("WaystationAsideRetries")
+                                    .stream()
+                                    .filter("1"::equals)
+                                    .count(),
+                    retried -> retried == COUNT);
+            admin.await(name, "setAside", COUNT);
+        } finally {
+            admin.api().delete("/jms/policies/%3E");
+        }
+    }
+
+    @Test
     void aMessageWithADuplicateIdCanBeSetAsideTwice() throws Exception {
         String name = admin.bridge(Vendor.ARTEMIS, "INBOUND", "twice");
         try (Application theirs = brokers.get(Vendor.ARTEMIS).connect();

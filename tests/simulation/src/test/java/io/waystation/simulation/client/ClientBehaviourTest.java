@@ -155,6 +155,7 @@ final class ClientBehaviourTest {
 
         assertEquals(
                 List.of(first.queue(), first.offset()), List.of(repeat.queue(), repeat.offset()));
+        assertEquals(List.of(false, true), List.of(first.isRepeat(), repeat.isRepeat()));
         assertEquals(1, client.admin().topicCount("payments").messages());
         assertTrue(
                 cluster.admin()

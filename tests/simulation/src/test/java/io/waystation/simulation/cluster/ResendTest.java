@@ -44,7 +44,7 @@ class ResendTest {
                     batch,
                     flag,
                     StandardCharsets.UTF_8.encode(body),
-                    StandardCharsets.UTF_8.encode(properties()));
+                    StandardCharsets.UTF_8.encode(properties("UNIQ_KEY", body)));
         }
         return RawClient.offset(
                 client.send(TOPIC, Arrays.copyOf(batch.array(), batch.position()), "", true));
@@ -56,15 +56,10 @@ class ResendTest {
             try (RawClient client = connect(brokers)) {
                 assertEquals(0, RawClient.offset(client.send(TOPIC, "a", properties())));
                 assertEquals(1, sendBatch(client, 0, "b", "c"));
+                assertEquals(3, sendBatch(client, 0, "d", "e", "f", "g", "h", "i"));
             }
             brokers.kill(brokers.awaitSettled());
             try (RawClient client = connect(brokers)) {
-                assertEquals(3, RawClient.offset(client.send(TOPIC, "new", properties())));
-                assertEquals(4, RawClient.offset(client.send(TOPIC, "a", properties("TAGS", "x"))));
-                assertEquals(5, sendBatch(client, 7, "b", "c"), "another flag");
-                assertEquals(7, sendBatch(client, 0, "c", "b"), "another order");
-                assertEquals(9, sendBatch(client, 0, "a", "a"), "one message twice");
-
                 assertEquals(0, RawClient.offset(client.send(TOPIC, "a", properties())));
                 assertEquals(1, sendBatch(client, 0, "b", "c"));
                 assertEquals(
@@ -72,9 +67,37 @@ class ResendTest {
                         RawClient.offset(client.send(TOPIC, "a", properties("POP_CK", "0 1"))),
                         "a POP receipt is not stored");
 
-                client.send(TOPIC, "a", properties("DELAY", "1"));
+                assertEquals(
+                        9,
+                        RawClient.offset(client.send(TOPIC, "new", properties("UNIQ_KEY", "d"))));
+                assertEquals(
+                        10,
+                        RawClient.offset(
+                                client.send(TOPIC, "e", properties("UNIQ_KEY", "e", "TAGS", "x"))));
+                assertEquals(11, sendBatch(client, 7, "b", "c"), "another flag");
+                assertEquals(13, sendBatch(client, 0, "g", "f"), "another order");
+                assertEquals(15, sendBatch(client, 0, "h", "h"), "one message twice");
+                client.send(TOPIC, "i", properties("UNIQ_KEY", "i", "DELAY", "1"));
                 brokers.await(
-                        "the delayed message", () -> client.pull(TOPIC, 11).equals(List.of("a")));
+                        "the delayed message", () -> client.pull(TOPIC, 17).equals(List.of("i")));
+            }
+        }
+    }
+
+    @Test
+    void anIdMatchesOnlyItsNewestMessage(@TempDir Path directory) throws Exception {
+        String other = properties("UNIQ_KEY", "other");
+        try (ThreeBrokers brokers = new ThreeBrokers(directory, SyncStrategy::new)) {
+            try (RawClient client = connect(brokers)) {
+                client.send(TOPIC, "on", properties());
+                client.send(TOPIC, "off", properties());
+                client.send(TOPIC, "ON", other);
+            }
+            brokers.kill(brokers.awaitSettled());
+            try (RawClient client = connect(brokers)) {
+                assertEquals(3, RawClient.offset(client.send(TOPIC, "on", properties())));
+                assertEquals(4, RawClient.offset(client.send(TOPIC, "OFF", other)));
+                assertEquals(5, RawClient.offset(client.send(TOPIC, "ON", other)));
             }
         }
     }

@@ -130,6 +130,35 @@ final class HttpProtocolTest {
     }
 
     @Test
+    void onlyTheHealthAndTheDescriptionNeedNoKeys() throws Exception {
+        HttpCaller anonymous = new HttpCaller(node.port(0));
+        assertEquals("UP", anonymous.get("/health").path("status").asText());
+        assertTrue(anonymous.get("/openapi.json").has("paths"));
+        assertEquals(
+                "401 UNAUTHENTICATED",
+                anonymous.call("GET", "/topics/refused/groups/g/backlog", "").error());
+
+        byte[] none = {};
+        assertEquals(
+                0,
+                anonymous
+                        .call(
+                                "GET",
+                                "/topics/refused/groups/g/backlog",
+                                none,
+                                "Authorization",
+                                KEYS)
+                        .ok()
+                        .path("messages")
+                        .asInt());
+        assertEquals(
+                "403 FORBIDDEN",
+                anonymous
+                        .call("GET", "/topics/denied/groups/g/backlog", none, "Authorization", KEYS)
+                        .error());
+    }
+
+    @Test
     void extendingByZeroDeliversAgain() throws Exception {
         assertEquals(
                 200, post(request("/topics/extended/messages"), new byte[] {'a'}).statusCode());

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
 import io.waystation.wire.ResponseCode;
+import io.waystation.wire.header.SendResponseHeader;
 import io.waystation.wire.message.BatchBody;
 
 import org.junit.jupiter.api.AfterEach;
@@ -19,9 +20,16 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /** Repeated sends to a topic with a duplicate window, on a real store. */
 @Execution(ExecutionMode.CONCURRENT)
@@ -67,6 +75,20 @@ final class DuplicateWindowTest {
     }
 
     @Test
+    void anIdMatchesOnlyItsNewestMessage() {
+        Stream.of("ON", "OFF", "ON", "ON").forEach(body -> broker.ok(plain(body, "switch")));
+        assertEquals(3, stored());
+
+        List<CompletableFuture<RemotingCommand>> pipelined =
+                IntStream.range(0, 400)
+                        .mapToObj(i -> broker.start(plain(i % 2 == 0 ? "OFF" : "ON", "switch")))
+                        .toList();
+        assertEquals(
+                LongStream.range(3, 403).boxed().toList(),
+                pipelined.stream().map(each -> each.join().requiredLong("queueOffset")).toList());
+    }
+
+    @Test
     void copiesThatAreInFlightTogetherAreStoredOnce() {
         List<CompletableFuture<RemotingCommand>> copies =
                 IntStream.range(0, 200)
@@ -80,11 +102,51 @@ final class DuplicateWindowTest {
     }
 
     @Test
+    void anIdThatWasReusedSinceARestartMatchesNoEarlierMessage() {
+        broker.ok(plain("ON", "switch"));
+        broker.reopen();
+        broker.attach();
+        broker.await("the master", broker::isMaster);
+        Stream.of("OFF", "ON").forEach(body -> broker.ok(plain(body, "switch")));
+        assertEquals(3, stored());
+    }
+
+    @Test
+    void eachSendOfASeededMixIsStoredOrReportedAsARepeat() {
+        Random random = new Random(1);
+        Set<String> keys = new HashSet<>();
+        Map<String, String> newestById = new HashMap<>();
+        long stored = 0;
+        for (int step = 1; step <= 300; step++) {
+            String body = "b" + random.nextInt(2);
+            String id = "id" + random.nextInt(4);
+            String key = random.nextInt(4) == 0 ? "k" + random.nextInt(30) : "";
+            boolean isRepeat = key.isEmpty() ? body.equals(newestById.get(id)) : !keys.add(key);
+            RemotingCommand response =
+                    broker.ok(key.isEmpty() ? plain(body, id) : keyed(body, id, key));
+            assertEquals(isRepeat, SendResponseHeader.decode(response).isRepeat(0), "step " + step);
+            if (!isRepeat) {
+                stored++;
+                newestById.put(id, body + key);
+            }
+            if (step % 100 == 0) {
+                broker.reopen();
+                broker.attach();
+                broker.await("the master", broker::isMaster);
+            }
+        }
+        assertEquals(stored, stored());
+    }
+
+    @Test
     void aBatchStoresOnlyItsNewMessages() {
         String first = broker.ok(keyed("a", "id", "old")).requiredText("msgId");
 
-        String[] ids =
-                broker.ok(batch("new", "old", "new", "last")).requiredText("msgId").split(",", -1);
+        SendResponseHeader response =
+                SendResponseHeader.decode(broker.ok(batch("new", "old", "new", "last")));
+        String[] ids = response.messageId().split(",", -1);
+        assertEquals(
+                List.of(1, 2), IntStream.range(0, 4).filter(response::isRepeat).boxed().toList());
 
         assertEquals(List.of(first, ids[0]), List.of(ids[1], ids[2]));
         assertEquals(3, Arrays.stream(ids).distinct().count());

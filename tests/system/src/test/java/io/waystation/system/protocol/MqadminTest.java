@@ -3,6 +3,7 @@ package io.waystation.system.protocol;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.waystation.system.BrokerTest;
 import io.waystation.system.EachClient;
@@ -28,6 +29,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.regex.Matcher;
@@ -389,6 +391,31 @@ final class MqadminTest extends BrokerTest {
         }
         command.addAll(List.of(more));
         return mqadmin(client, command.toArray(String[]::new));
+    }
+
+    @EachVersion
+    void aResendByIdIsNoRepeat(ClientVersion version) {
+        assumeTrue(
+                ServerKind.chosen() == ServerKind.WAYSTATION, "RocketMQ has no duplicate window");
+        RocketClient client = connect(version);
+        assertPrints(
+                mqadmin(
+                        connect(ClientVersion.V5_5_0),
+                        "updateTopic",
+                        "-b",
+                        broker,
+                        "-t",
+                        topic,
+                        "-a",
+                        "+duplicate.window.seconds=600"),
+                "success");
+        Sent sent =
+                client.producer(group)
+                        .send(Outgoing.of(topic, "again").with(Map.of("DEDUPLICATION_KEY", "k")));
+
+        String resent = byId(client, version, sent, "-s", "true");
+        assertPrints(resent, "SEND_OK");
+        assertFalse(resent.contains("offsetMsgId=" + sent.offsetMsgId()), resent);
     }
 
     @EachVersion

@@ -46,7 +46,7 @@ public final class GroupView extends DetailView<GroupView.Data> {
             ConsumerGroup settings,
             List<ClusterAlarm> alarms,
             List<QuotaStatus> rates,
-            long retrying,
+            Summaries.GroupSummary summary,
             TopicRemovals.Report removals,
             Load load,
             List<QueueLag> queues,
@@ -61,6 +61,7 @@ public final class GroupView extends DetailView<GroupView.Data> {
     private final Span rate = figures.figure("rate", "groups.perSecond");
     private final Span memberCount = figures.figure("member-count", "groups.members");
     private final Span retrying = figures.figure("retrying", "groups.retrying");
+    private final Span skipped = figures.figure("skipped", "groups.skipped");
     private final Span deadLetters = figures.figure("dead-letter-count", "groups.deadLetters");
     private final Charts charts = new Charts(Measure.BACKLOG, Measure.GROUP_OUT);
     private final Rows<QueueLag> queues =
@@ -161,7 +162,7 @@ public final class GroupView extends DetailView<GroupView.Data> {
                 settings,
                 operator.feature(Alarms.class).summaryOf(Resource.group(group)),
                 operator.feature(Quotas.class).of(Resource.group(group)),
-                operator.feature(Summaries.class).ofGroup(group).retrying(),
+                operator.feature(Summaries.class).ofGroup(group),
                 operator.feature(TopicRemovals.class).of(settings.deadLetters()),
                 groups.loads(List.of(group)).getOrDefault(group, Load.UNKNOWN),
                 groups.lag(group),
@@ -179,7 +180,8 @@ public final class GroupView extends DetailView<GroupView.Data> {
         redeliver.setVisible(
                 data.deadLetters.pending() > 0
                         && operator().may(DeadLetters.REDELIVER_DEAD_LETTERS));
-        retrying.setText(Formats.number(data.retrying));
+        retrying.setText(Formats.number(data.summary.retrying()));
+        skipped.setText(Formats.number(data.summary.skipped()));
         limits.show(
                 List.of(
                         limits.own("groups.retries", Formats.number(data.settings.retriesMax())),

@@ -58,7 +58,7 @@ final class TopicClients {
         try {
             return operator.feature(Summaries.class).ofGroup(group);
         } catch (ManagementException e) {
-            return new Summaries.GroupSummary(group, -1, -1, -1);
+            return new Summaries.GroupSummary(group, -1, -1, -1, -1);
         }
     }
 

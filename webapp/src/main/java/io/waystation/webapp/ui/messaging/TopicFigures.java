@@ -25,6 +25,7 @@ final class TopicFigures extends Div {
     private final Span bytes = figures.figure("bytes", "storage.bytes");
     private final Span scheduled = figures.figure("scheduled-count", "topics.scheduled");
     private final Span half = figures.figure("half-count", "topics.half");
+    private final Span repeats = figures.figure("repeat-count", "topics.repeats");
     private final Span newest = figures.figure("newest", "topics.lastMessage");
 
     private enum Flow {
@@ -58,6 +59,7 @@ final class TopicFigures extends Div {
         bytes.setText(bound + Formats.bytes(summary.bytes()));
         scheduled.setText(bound + Formats.number(summary.scheduled()));
         half.setText(bound + Formats.number(summary.half()));
+        repeats.setText(bound + Formats.number(summary.repeats()));
         newest.setText(Formats.time(newestMs));
         problems.removeAll();
         for (TopicSummary.Refusal each : summary.refusals()) {

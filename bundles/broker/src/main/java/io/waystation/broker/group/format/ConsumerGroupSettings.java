@@ -17,6 +17,8 @@ import java.util.List;
  * @param systemFlag stored and returned to tools, but otherwise unused
  * @param retryDelaysMs the pauses before the retries of protocol plugins' clients; empty for the
  *     default
+ * @param createdAtMs when an operator created the group, in epoch milliseconds; 0 if a consumer
+ *     did, or below feature level 6
  */
 public record ConsumerGroupSettings(
         String name,
@@ -29,13 +31,29 @@ public record ConsumerGroupSettings(
         boolean notifiesChanges,
         int consumeTimeoutMinutes,
         int systemFlag,
-        List<Long> retryDelaysMs) {
+        List<Long> retryDelaysMs,
+        long createdAtMs) {
+    public ConsumerGroupSettings createdAt(long timeMs) {
+        return new ConsumerGroupSettings(
+                name,
+                isEnabled,
+                isFromMinEnabled,
+                mayBroadcast,
+                isOrderly,
+                retryQueues,
+                retriesMax,
+                notifiesChanges,
+                consumeTimeoutMinutes,
+                systemFlag,
+                retryDelaysMs,
+                timeMs);
+    }
 
     /**
      * Returns the settings of a consumer group that is created automatically for its first member.
      */
     public static ConsumerGroupSettings defaults(String name) {
         return new ConsumerGroupSettings(
-                name, true, true, true, false, 1, 16, true, 15, 0, List.of());
+                name, true, true, true, false, 1, 16, true, 15, 0, List.of(), 0);
     }
 }

@@ -95,6 +95,9 @@ public final class EntryCodec {
     /** From feature level 3. An earlier release at the other site keeps the delays unread. */
     private static final int RETRY_DELAYS = 64;
 
+    /** A consumer group's entry ends with the int64 time of its creation. Feature level 6. */
+    private static final int CREATED_AT = 128;
+
     private EntryCodec() {}
 
     public static void putBarrier(ByteBuffer out, Term epoch, String next, boolean isSelfElected) {
@@ -152,7 +155,8 @@ public final class EntryCodec {
                         | (group.mayBroadcast() ? MAY_BROADCAST : 0)
                         | (group.isOrderly() ? ORDERLY : 0)
                         | (group.notifiesChanges() ? NOTIFIES : 0)
-                        | (group.retryDelaysMs().isEmpty() ? 0 : RETRY_DELAYS);
+                        | (group.retryDelaysMs().isEmpty() ? 0 : RETRY_DELAYS)
+                        | (group.createdAtMs() == 0 ? 0 : CREATED_AT);
         out.put((byte) VERSION)
                 .put((byte) flags)
                 .putInt(group.retryQueues())
@@ -163,6 +167,9 @@ public final class EntryCodec {
         if ((flags & RETRY_DELAYS) != 0) {
             out.put((byte) group.retryDelaysMs().size());
             group.retryDelaysMs().forEach(ms -> out.putInt(Math.toIntExact(ms)));
+        }
+        if (group.createdAtMs() != 0) {
+            out.putLong(group.createdAtMs());
         }
     }
 
@@ -197,7 +204,8 @@ public final class EntryCodec {
                 (flags & NOTIFIES) != 0,
                 consumeTimeout,
                 systemFlag,
-                List.copyOf(delaysMs));
+                List.copyOf(delaysMs),
+                (flags & CREATED_AT) == 0 ? 0 : in.getLong());
     }
 
     /**

@@ -18,6 +18,7 @@ import io.waystation.spi.log.EntryKind;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -35,30 +36,38 @@ public final class TopicWriter implements TopicCommands {
     private final StateLimits limits;
     private final DeletionLog deletions;
     private final Predicate<String> mayCreateTopic;
+    private final LongSupplier creationTimeMs;
     private final CommandDispatcher dispatcher;
 
     /**
-     * Creates a writer.
+     * What the writer depends on outside the log.
      *
      * @param mayCreateTopic returns whether a send may automatically create the named topic
+     * @param creationTimeMs returns the time to store in a new consumer group; 0 below feature
+     *     level 6
      */
-    public TopicWriter(
+    public record Context(
             Supplier<GroupSetup.Topics> rules,
+            Predicate<String> mayCreateTopic,
+            LongSupplier creationTimeMs,
+            CommandDispatcher dispatcher) {}
+
+    public TopicWriter(
             Overlay overlay,
             BatchPipeline pipeline,
             OffsetWriter offsets,
             StateLimits limits,
             DeletionLog deletions,
-            Predicate<String> mayCreateTopic,
-            CommandDispatcher dispatcher) {
-        this.rules = rules;
+            Context context) {
         this.overlay = overlay;
         this.pipeline = pipeline;
         this.offsets = offsets;
         this.limits = limits;
         this.deletions = deletions;
-        this.mayCreateTopic = mayCreateTopic;
-        this.dispatcher = dispatcher;
+        rules = context.rules;
+        mayCreateTopic = context.mayCreateTopic;
+        creationTimeMs = context.creationTimeMs;
+        dispatcher = context.dispatcher;
     }
 
     @Override
@@ -73,7 +82,7 @@ public final class TopicWriter implements TopicCommands {
 
     @Override
     public void putGroup(ConsumerGroupSettings settings, Completion completion) {
-        dispatcher.post(() -> put(settings, completion), completion);
+        dispatcher.post(() -> put(withCreationTime(settings), completion), completion);
     }
 
     @Override
@@ -175,6 +184,17 @@ public final class TopicWriter implements TopicCommands {
         EntryCodec.putTopic(out, topic, isDeleted);
         batch.endEntry();
         overlay.putTopic(topic.name(), isDeleted ? null : topic, position);
+    }
+
+    /** A group that is undeleted brings its time along. */
+    private ConsumerGroupSettings withCreationTime(ConsumerGroupSettings requested) {
+        ConsumerGroupSettings existing = overlay.group(requested.name());
+        if (existing != null) {
+            return requested.createdAt(existing.createdAtMs());
+        }
+        return requested.createdAtMs() == 0
+                ? requested.createdAt(creationTimeMs.getAsLong())
+                : requested;
     }
 
     /** Creates or updates a consumer group, and creates its retry topic if that is missing. */

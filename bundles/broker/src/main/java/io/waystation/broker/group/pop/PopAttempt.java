@@ -4,6 +4,7 @@ import io.waystation.broker.group.format.PopCodec;
 import io.waystation.broker.group.format.PopDelivery;
 import io.waystation.broker.group.format.QueueKey;
 import io.waystation.broker.group.format.TopicSettings;
+import io.waystation.broker.group.state.SkippedMessages;
 import io.waystation.spi.store.GroupStore;
 import io.waystation.spi.store.QueueIndex;
 
@@ -32,6 +33,7 @@ final class PopAttempt {
     private final List<PopDelivery> repeated = new ArrayList<>();
     private int messages;
     private int bytes;
+    private long skipped;
     private long popTimeMsMin;
     private boolean isAtLimit;
     private boolean isCongested;
@@ -148,6 +150,11 @@ final class PopAttempt {
         return messages;
     }
 
+    /** Returns the number of messages in the ranges that the filter has rejected. */
+    long skipped() {
+        return skipped;
+    }
+
     /**
      * Returns the lowest POP time that the response may use, so that each redelivered message gets
      * a receipt that differs from its previous one.
@@ -199,6 +206,7 @@ final class PopAttempt {
                                 return offsets.add(offset);
                             });
             next = read.nextOffset();
+            skipped += range.source.isRetry ? 0 : SkippedMessages.count(queue, range.from, read);
         }
         parts.add(new PopCodec.Part(range.key(), next, offsets));
     }

@@ -7,6 +7,7 @@ import io.waystation.broker.group.format.TopicSettings;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
+import java.util.OptionalLong;
 import java.util.function.IntPredicate;
 
 /**
@@ -104,6 +105,17 @@ public abstract class PopCommand implements Completion {
     protected String attemptId() {
         return "";
     }
+
+    /**
+     * Returns the request's {@link io.waystation.wire.WaystationRequestCode#START_FIELD}, if it has
+     * one.
+     */
+    protected OptionalLong start() {
+        return OptionalLong.empty();
+    }
+
+    /** Reports messages that the group has passed because the filter rejects them. */
+    protected void skipped(long messages) {}
 
     /** Returns the client for which the deliveries are to be renewed, or null. */
     protected @Nullable PopHolder holder() {

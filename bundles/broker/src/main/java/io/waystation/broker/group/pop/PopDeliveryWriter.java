@@ -80,6 +80,7 @@ final class PopDeliveryWriter {
         if (parameters.isOrdered()) {
             recordOrdered(attempt, attributes, batch);
         }
+        command.skipped(attempt.skipped());
         command.setResult(attributes.popTimeMs(), ranges.remaining(attempt));
         if (attempt.messages() == 0) {
             return Outcome.EMPTY;

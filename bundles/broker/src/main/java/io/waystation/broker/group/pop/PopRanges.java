@@ -72,12 +72,30 @@ final class PopRanges {
      * Records the start of a new consumer group in all queues at once. From then on it is a reader,
      * which reads a queue without an offset from its first message.
      */
-    void start(PopCommand.Parameters parameters, TopicSettings topic) {
-        if (!parameters.isFromFirst()
-                && groupOffset(new QueueKey(parameters.group(), topic.queue(0))) == null) {
-            starts.startAtEnd(
-                    parameters.group(), topic, queue -> YoungQueues.isYoung(queue, store.status()));
+    void start(PopCommand command, TopicSettings topic) {
+        String group = command.parameters().group();
+        if (command.parameters().isFromFirst()
+                || groupOffset(new QueueKey(group, topic.queue(0))) != null) {
+            return;
         }
+        long startMs = command.start().orElse(Long.MAX_VALUE);
+        if (startMs >= 0 && command.start().isPresent()) {
+            starts.startAt(group, topic, startMs, _ -> false);
+        } else {
+            starts.startAt(
+                    group,
+                    topic,
+                    startMs < 0 ? creationMs(group) : startMs,
+                    queue -> YoungQueues.isYoung(queue, store.status()));
+        }
+    }
+
+    /** Returns the maximum for a group that no operator has created. */
+    private long creationMs(String group) {
+        ConsumerGroupSettings settings = overlay.group(group);
+        return settings == null || settings.createdAtMs() == 0
+                ? Long.MAX_VALUE
+                : settings.createdAtMs();
     }
 
     /** Returns the queues of a request, including those of its retry topics, in reading order. */

@@ -182,7 +182,7 @@ public final class PopReader {
         } else if (pipeline.isFull()) {
             command.refused(busy("too many uncommitted writes"));
         } else {
-            ranges.start(command.parameters(), topic);
+            ranges.start(command, topic);
             PopAttempt attempt =
                     new PopAttempt(
                             poll, clock.monotonicNs(), ranges.sources(command.parameters(), topic));

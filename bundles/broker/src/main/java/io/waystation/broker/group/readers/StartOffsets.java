@@ -77,20 +77,23 @@ public final class StartOffsets implements GroupFeature {
     }
 
     /**
-     * Makes a group start at the end of every queue at once, unless it reads the topic already.
-     * Call it on the group's executor, in a command.
+     * Makes a group start at a time in every queue at once, unless it reads the topic already. Call
+     * it on the group's executor, in a command.
      *
+     * @param timeMs the store time of the first message to read; the maximum for the end
      * @param startsAtFirst selects the queues that it reads from their first message instead
      */
-    public void startAtEnd(String group, TopicSettings topic, Predicate<QueueIndex> startsAtFirst) {
+    public void startAt(
+            String group, TopicSettings topic, long timeMs, Predicate<QueueIndex> startsAtFirst) {
         offsets.start(
                 group,
                 topic,
                 id -> {
                     QueueIndex queue = view.queue(topic, id);
-                    return isReadFromFirst(topic, queue, startsAtFirst)
-                            ? queue.minOffset()
-                            : queue.nextOffset();
+                    if (isReadFromFirst(topic, queue, startsAtFirst)) {
+                        return queue.minOffset();
+                    }
+                    return timeMs == Long.MAX_VALUE ? queue.nextOffset() : queue.offsetAt(timeMs);
                 });
     }
 

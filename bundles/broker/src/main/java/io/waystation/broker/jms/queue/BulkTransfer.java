@@ -10,6 +10,7 @@ import io.waystation.wire.jms.JmsFields;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /**
  * Executes one bounded step of a bulk operation that purges, moves or retries JMS messages. The
@@ -57,9 +58,11 @@ public final class BulkTransfer {
         }
     }
 
-    public void purge() {
+    /** Deletes the messages, and passes each to a listener first. */
+    public void purge(Consumer<QueuedMessage> onPurge) {
         run(
                 (subscription, message) -> {
+                    onPurge.accept(message);
                     take(subscription, message);
                     store.queues().remove(subscription, message);
                 });

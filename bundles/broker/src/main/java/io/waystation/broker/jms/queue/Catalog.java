@@ -182,12 +182,22 @@ public final class Catalog {
 
     /** Counts a subscription that a policy is about to delete, and its messages as dropped. */
     public void countEviction(Subscription subscription) {
-        Gauge gauge = gaugeOf(subscription);
+        Gauge gauge = gaugeOf(subscription.destination());
         gauge.retired = gauge.retired.plusLosses(subscription.counters.depth, 1);
     }
 
-    private Gauge gaugeOf(Subscription subscription) {
-        Destination destination = subscription.destination();
+    /** Returns null if the destination has been deleted. */
+    public @Nullable Destination destination(long id) {
+        return destinations.get(id);
+    }
+
+    /** Counts a send that a destination's duplicate window has dropped. */
+    public void countRepeat(Destination destination) {
+        Gauge gauge = gaugeOf(destination);
+        gauge.retired = gauge.retired.plusRepeats(1);
+    }
+
+    private Gauge gaugeOf(Destination destination) {
         return destination.address().isTemporary() ? temporaries : destination.gauge;
     }
 
@@ -404,7 +414,7 @@ public final class Catalog {
             deleted.add(id);
         }
         subscriptions.remove(id);
-        gaugeOf(subscription).retire(subscription);
+        gaugeOf(subscription.destination()).retire(subscription);
         subscription.destination().quota().add(-subscription.usedBytes());
         leaveDestination(subscription);
     }

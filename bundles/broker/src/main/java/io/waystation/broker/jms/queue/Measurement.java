@@ -83,7 +83,8 @@ public final class Measurement {
                         deadLettered,
                         destination.gauge.isDeadLetterQueue(
                                 destination.address(), store.catalog().policies()))
-                .plusLosses(dropped, retired.evicted());
+                .plusLosses(dropped, retired.evicted())
+                .plusRepeats(retired.repeats());
     }
 
     private long oldestAgeMs(Destination destination, long dequeued, boolean hasScheduled) {

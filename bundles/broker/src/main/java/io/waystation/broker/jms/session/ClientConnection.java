@@ -116,4 +116,11 @@ public final class ClientConnection {
     boolean isDisconnected() {
         return link != null && !link.isOpen();
     }
+
+    /** Names the client in an alarm. */
+    String describe() {
+        return "the JMS client "
+                + (clientId.isEmpty() ? id : clientId)
+                + (link == null ? "" : " at " + link.address());
+    }
 }

@@ -1,7 +1,9 @@
 package io.waystation.broker.jms.session;
 
+import io.waystation.broker.group.alarm.DifferingRepeats;
 import io.waystation.broker.group.alarm.IgnoredProperties;
 import io.waystation.broker.jms.queue.Browser;
+import io.waystation.broker.jms.queue.BulkTransfer;
 import io.waystation.broker.jms.queue.Destination;
 import io.waystation.broker.jms.queue.DestinationStorage;
 import io.waystation.broker.jms.queue.Limit;
@@ -57,7 +59,7 @@ public final class ClientRequests {
     public ClientRequests(
             QueueStore store,
             DestinationStorage storage,
-            IgnoredProperties advice,
+            ReplicaAlarms alarms,
             String resourceManager,
             Runnable wakeUp) {
         this.store = store;
@@ -68,10 +70,11 @@ public final class ClientRequests {
         consumers = new Consumers(store, deliveries, dispatcher);
         uploads = new Uploads(store);
         slow = new SlowSubscribers(store, this::disconnect);
-        keys = new DuplicateKeys(store.rows(), store.clock());
+        keys = new DuplicateKeys(store, new DifferingRepeats(alarms, store.clock()));
         fanOut = new FanOut(store, slow, keys);
-        publisher =
-                new Publisher(store, storage, uploads, fanOut, keys, new VendorProperties(advice));
+        VendorProperties vendor =
+                new VendorProperties(new IgnoredProperties(alarms, store.clock()));
+        publisher = new Publisher(store, storage, uploads, fanOut, keys, vendor);
         transactions = new Transactions(store, publisher, fanOut, deliveries);
         branches = new XaBranches(store.rows(), transactions, store.clock());
         outcomes = new RequestOutcomes(store.rows());
@@ -102,6 +105,17 @@ public final class ClientRequests {
     /** Deletes some expired deduplication keys, and returns whether more remain. */
     public boolean sweepKeys() {
         return keys.sweep();
+    }
+
+    /** Executes a step of {@link io.waystation.wire.jms.JmsCommand#PURGE}. */
+    public void purge(JmsFields request, Reply reply) {
+        BulkTransfer step = new BulkTransfer(store, request, reply);
+        Destination destination = store.catalog().get(request.get(JmsField.DESTINATION));
+        boolean isPartial = !request.get(JmsField.SELECTOR, "").isBlank();
+        step.purge(
+                isPartial || !request.has(JmsField.CONTINUATION)
+                        ? keys.purge(destination, isPartial)
+                        : _ -> {});
     }
 
     public XaBranches branches() {

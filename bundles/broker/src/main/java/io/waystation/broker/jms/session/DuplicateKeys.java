@@ -1,135 +1,247 @@
 package io.waystation.broker.jms.session;
 
+import io.waystation.broker.group.alarm.DifferingRepeats;
 import io.waystation.broker.jms.queue.Destination;
+import io.waystation.broker.jms.queue.QueueStore;
+import io.waystation.broker.jms.queue.QueuedMessage;
+import io.waystation.broker.jms.queue.WorkBudget;
 import io.waystation.broker.jms.store.Row;
 import io.waystation.broker.jms.store.RowWriter;
-import io.waystation.broker.jms.store.Rows;
 import io.waystation.broker.jms.store.Table;
-import io.waystation.spi.env.NodeClock;
 import io.waystation.wire.jms.JmsField;
 import io.waystation.wire.jms.JmsFields;
-import io.waystation.wire.message.Deduplication;
 
 import org.jspecify.annotations.Nullable;
 
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.zip.CRC32C;
 
 /**
- * The deduplication keys that destinations have seen within their duplicate windows. A key counts
- * from the commit of its send, so a transaction that is rolled back leaves none behind.
+ * Decides which sends are repeats, and counts them (decision 0117). A key counts from the commit of
+ * its send, so a transaction that is rolled back leaves none behind. Where a limit or a damaged
+ * message leaves doubt, the send is stored.
  */
 final class DuplicateKeys {
-    private static final int SWEPT_MAX = 2_000;
+    private final QueueStore store;
+    private final SentKeys sent;
+    private final DifferingRepeats alarms;
 
-    private final Rows rows;
-    private final NodeClock clock;
+    /** The uncommitted sends that have a key, by serial number. */
+    private final Map<Long, Keyed> uncommitted = new HashMap<>();
 
-    /** The keys of the uncommitted sends, by serial number. */
-    private final Map<Long, Key> uncommitted = new HashMap<>();
+    private record Key(long destination, KeyDigest digest) {}
 
-    /** The first 128 bits of a key's SHA-256, in one destination. */
-    private record Key(long destination, long high, long low, long windowMs) {}
+    /**
+     * A send with a key.
+     *
+     * @param sender null if an earlier master accepted the send
+     */
+    private record Keyed(Key key, long windowMs, long content, @Nullable ClientConnection sender) {
+        static Keyed read(Row row) {
+            return new Keyed(
+                    new Key(row.number(), new KeyDigest(row.number(), row.number())),
+                    row.number(),
+                    row.hasMore() ? row.number() : SentKeys.UNKNOWN_CONTENT,
+                    null);
+        }
 
-    DuplicateKeys(Rows rows, NodeClock clock) {
-        this.rows = rows;
-        this.clock = clock;
-        rows.forEach(
-                Table.UNCOMMITTED_KEY.key(),
-                row ->
-                        uncommitted.put(
-                                row.keyPart(0),
-                                new Key(row.number(), row.number(), row.number(), row.number())));
+        RowWriter toRow() {
+            RowWriter row = new RowWriter().number(key.destination);
+            return row.number(key.digest.high())
+                    .number(key.digest.low())
+                    .number(windowMs)
+                    .number(content);
+        }
     }
 
-    /** Notes the key of a routed message, if it has one and its destination has a window. */
-    void note(RoutedMessage send, Destination destination, JmsFields envelope) {
+    DuplicateKeys(QueueStore store, DifferingRepeats alarms) {
+        this.store = store;
+        this.alarms = alarms;
+        sent = new SentKeys(store.rows(), store.clock());
+        store.rows()
+                .forEach(
+                        Table.UNCOMMITTED_KEY.key(),
+                        row -> uncommitted.put(row.keyPart(0), Keyed.read(row)));
+    }
+
+    /** Notes the key of a routed message, if it has one and is stored within a window. */
+    void note(
+            RoutedMessage send,
+            Destination destination,
+            JmsFields envelope,
+            ClientConnection sender) {
         long windowMs = destination.settings().duplicateWindowMs();
-        String text = windowMs == 0 ? null : keyOf(envelope);
-        if (text != null) {
-            ByteBuffer hash = sha256(text);
-            Key key = new Key(destination.id(), hash.getLong(), hash.getLong(), windowMs);
-            uncommitted.put(send.serial(), key);
-            rows.insert(
-                    Table.UNCOMMITTED_KEY.key(send.serial()),
-                    new RowWriter()
-                            .number(key.destination)
-                            .number(key.high)
-                            .number(key.low)
-                            .number(windowMs));
+        KeyDigest digest =
+                windowMs == 0 || send.subscriptions().length == 0 ? null : KeyDigest.of(envelope);
+        if (digest != null) {
+            Keyed keyed =
+                    new Keyed(
+                            new Key(destination.id(), digest), windowMs, content(envelope), sender);
+            uncommitted.put(send.serial(), keyed);
+            store.rows().insert(Table.UNCOMMITTED_KEY.key(send.serial()), keyed.toRow());
         }
     }
 
-    /** Ends a send, and returns whether its message is to be delivered. */
-    boolean complete(RoutedMessage send, boolean isCommitted) {
-        Key key = uncommitted.isEmpty() ? null : uncommitted.remove(send.serial());
-        if (key == null) {
-            return isCommitted;
-        }
-        rows.delete(Table.UNCOMMITTED_KEY.key(send.serial()));
-        return isCommitted && record(key);
+    /** Commits a send outside a transaction, and returns whether it is to be delivered. */
+    boolean commit(RoutedMessage send) {
+        Keyed keyed = take(send);
+        return keyed == null || decide(send, keyed, _ -> false);
     }
 
-    /** Returns false if the key is a repeat. */
-    private boolean record(Key key) {
-        long nowMs = clock.wallMs();
-        byte[] rowKey = Table.SENT_KEY.key(key.destination, key.high, key.low);
-        Row earlier = rows.get(rowKey);
-        if (earlier != null) {
-            long sentMs = earlier.number();
-            long expiryMs = earlier.number();
-            // The window may have been shortened since.
-            if (nowMs < Math.min(expiryMs, sentMs + key.windowMs)) {
-                return false;
+    /** Returns the {@link #commit} for the sends of a transaction that consumes some messages. */
+    Predicate<RoutedMessage> commitWith(List<Delivery> consumed) {
+        return uncommitted.isEmpty() ? _ -> true : new Transaction(consumed)::commit;
+    }
+
+    /** Discards a send's key, and returns false. */
+    boolean rollBack(RoutedMessage send) {
+        take(send);
+        return false;
+    }
+
+    /**
+     * Begins a step of a purge, and returns what to call before each message is removed.
+     *
+     * @param isPartial whether a selector chooses the messages. Otherwise the keys of consumed
+     *     messages are forgotten too
+     */
+    Consumer<QueuedMessage> purge(Destination destination, boolean isPartial) {
+        if (!sent.hasAny(destination.id())) {
+            return _ -> {};
+        }
+        if (!isPartial) {
+            sent.forgetAll(destination.id());
+            return _ -> {};
+        }
+        WorkBudget budget = new WorkBudget();
+        return message -> {
+            JmsFields envelope = read(message, budget);
+            KeyDigest digest = envelope == null ? null : KeyDigest.of(envelope);
+            if (envelope == null) {
+                sent.forgetAll(destination.id());
+            } else if (digest != null) {
+                sent.forget(destination.id(), digest);
             }
-            rows.delete(Table.SENT_KEY_EXPIRY.key(expiryMs, key.destination, key.high, key.low));
-        }
-        long expiryMs = nowMs + key.windowMs;
-        rows.put(rowKey, new RowWriter().number(nowMs).number(expiryMs));
-        rows.put(
-                Table.SENT_KEY_EXPIRY.key(expiryMs, key.destination, key.high, key.low),
-                new RowWriter());
-        return true;
+        };
     }
 
     /** Deletes a bounded number of expired keys, and returns whether more may have expired. */
     boolean sweep() {
-        long nowMs = clock.wallMs();
-        byte[] prefix = Table.SENT_KEY_EXPIRY.key();
-        if (rows.first(prefix, 1).stream().noneMatch(row -> row.keyPart(0) <= nowMs)) {
-            return false;
-        }
-        List<Row> expired =
-                rows.first(prefix, SWEPT_MAX).stream()
-                        .filter(row -> row.keyPart(0) <= nowMs)
-                        .toList();
-        for (Row row : expired) {
-            rows.delete(row.key());
-            rows.delete(Table.SENT_KEY.key(row.keyPart(1), row.keyPart(2), row.keyPart(3)));
-        }
-        return expired.size() == SWEPT_MAX;
+        return sent.sweep();
     }
 
-    private static @Nullable String keyOf(JmsFields envelope) {
-        Map<String, @Nullable Object> properties = envelope.get(JmsField.PROPERTIES, Map.of());
-        Object key =
-                properties.getOrDefault(
-                        Deduplication.KEY, properties.get(Deduplication.ARTEMIS_KEY));
-        return key == null || key.toString().isEmpty() ? null : key.toString();
+    private @Nullable Keyed take(RoutedMessage send) {
+        Keyed keyed = uncommitted.isEmpty() ? null : uncommitted.remove(send.serial());
+        if (keyed != null) {
+            store.rows().delete(Table.UNCOMMITTED_KEY.key(send.serial()));
+        }
+        return keyed;
     }
 
-    private static ByteBuffer sha256(String text) {
-        try {
-            return ByteBuffer.wrap(
-                    MessageDigest.getInstance("SHA-256")
-                            .digest(text.getBytes(StandardCharsets.UTF_8)));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("Every JDK has SHA-256", e);
+    /** Records a new key, or reports a repeat. Returns whether the message is to be delivered. */
+    private boolean decide(RoutedMessage send, Keyed keyed, Predicate<KeyDigest> isConsumed) {
+        Key key = keyed.key;
+        SentKeys.Sent original = sent.original(key.destination, key.digest, keyed.windowMs);
+        if (original == null || isConsumed.test(key.digest)) {
+            sent.put(key.destination, key.digest, keyed.windowMs, keyed.content);
+            return true;
+        }
+        count(key);
+        if (original.content() != keyed.content
+                && original.content() != SentKeys.UNKNOWN_CONTENT
+                && keyed.content != SentKeys.UNKNOWN_CONTENT) {
+            reportDifference(send, keyed);
+        }
+        return false;
+    }
+
+    private void count(Key key) {
+        Destination destination = store.catalog().destination(key.destination);
+        if (destination != null) {
+            store.catalog().countRepeat(destination);
+        }
+    }
+
+    private void reportDifference(RoutedMessage send, Keyed keyed) {
+        Destination destination = store.catalog().destination(keyed.key.destination);
+        if (destination != null) {
+            alarms.ofDestination(
+                    destination.address().toString(),
+                    () -> {
+                        JmsFields envelope = read(send.message(), new WorkBudget());
+                        return new DifferingRepeats.Repeat(
+                                envelope == null ? "" : KeyDigest.keyOf(envelope),
+                                keyed.sender == null
+                                        ? "a JMS client of the previous master"
+                                        : keyed.sender.describe());
+                    });
+        }
+    }
+
+    /** Returns null if the budget is spent or the message is damaged. */
+    private @Nullable JmsFields read(QueuedMessage message, WorkBudget budget) {
+        byte[] stored = budget.isSpent() ? null : store.payloads().read(message.payload());
+        if (stored == null) {
+            return null;
+        }
+        budget.spend(stored.length);
+        return JmsFields.decode(stored);
+    }
+
+    /** A body that was uploaded in chunks is represented by its length alone. */
+    private static long content(JmsFields envelope) {
+        CRC32C crc = new CRC32C();
+        crc.update(envelope.get(JmsField.BODY, new byte[0]));
+        return 1 + crc.getValue() + envelope.get(JmsField.BODY_LENGTH, 0);
+    }
+
+    /** The first send of each key decides for all sends with that key. */
+    private final class Transaction {
+        private final Map<Key, Boolean> decisions = new HashMap<>();
+        private final Set<KeyDigest> consumedKeys = new HashSet<>();
+        private final WorkBudget budget = new WorkBudget();
+        private final Iterator<Delivery> unread;
+        private boolean isInDoubt;
+
+        Transaction(List<Delivery> consumed) {
+            unread = consumed.iterator();
+        }
+
+        boolean commit(RoutedMessage send) {
+            Keyed keyed = take(send);
+            if (keyed == null) {
+                return true;
+            }
+            Boolean earlier = decisions.get(keyed.key);
+            if (earlier == null) {
+                boolean isDelivered = decide(send, keyed, this::mayHaveConsumed);
+                decisions.put(keyed.key, isDelivered);
+                return isDelivered;
+            }
+            if (!earlier) {
+                count(keyed.key);
+            }
+            return earlier;
+        }
+
+        /** Reads the consumed messages only as far as an apparent repeat requires. */
+        private boolean mayHaveConsumed(KeyDigest key) {
+            while (!isInDoubt && !consumedKeys.contains(key) && unread.hasNext()) {
+                JmsFields envelope = read(unread.next().message(), budget);
+                KeyDigest digest = envelope == null ? null : KeyDigest.of(envelope);
+                isInDoubt = envelope == null;
+                if (digest != null) {
+                    consumedKeys.add(digest);
+                }
+            }
+            return isInDoubt || consumedKeys.contains(key);
         }
     }
 }

@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Gives the subscriptions their copies of committed sends, and discards the sends that were rolled
@@ -96,18 +97,28 @@ final class FanOut {
         }
     }
 
-    /**
-     * Commits or discards the sends of one transaction or request. Discards repeats in either case.
-     * Never fails.
-     */
-    void complete(List<RoutedMessage> sends, boolean isCommitted) {
+    /** Commits sends outside a transaction, except for the repeats. Never fails. */
+    void commit(List<RoutedMessage> sends) {
+        complete(sends, keys::commit);
+    }
+
+    /** Like {@link #commit(List)}, for a transaction whose deliveries have not ended yet. */
+    void commit(List<RoutedMessage> sends, List<Delivery> consumed) {
+        complete(sends, keys.commitWith(consumed));
+    }
+
+    void rollBack(List<RoutedMessage> sends) {
+        complete(sends, keys::rollBack);
+    }
+
+    private void complete(List<RoutedMessage> sends, Predicate<RoutedMessage> outcome) {
         long total = 0;
         for (RoutedMessage send : sends) {
             total += send.weight();
         }
         long earlier = copies;
         for (RoutedMessage send : sends) {
-            boolean isDelivered = keys.complete(send, isCommitted);
+            boolean isDelivered = outcome.test(send);
             if (send.passesThrough() != null) {
                 send.passesThrough().endPassingThrough(isDelivered);
             }

@@ -106,7 +106,9 @@ final class Publisher {
             Long upload = plan.envelope.find(JmsField.UPLOAD);
             List<Long> chunks = upload == null ? List.of() : uploads.take(sender, upload);
             routed.add(write(plan, messages.get(i), chunks));
-            keys.note(routed.getLast(), plan.destination, plan.envelope);
+            if (!request.is(JmsField.NEVER_REPEAT) && !plan.envelope.is(JmsField.NEVER_REPEAT)) {
+                keys.note(routed.getLast(), plan.destination, plan.envelope, sender);
+            }
             vendor.check(sender, plan.destination, plan.envelope);
         }
         return routed;
@@ -144,7 +146,7 @@ final class Publisher {
             int to = Math.min(chunkedBytes, from + JmsProtocol.CHUNK_BYTES_MAX);
             chunks.add(store.payloads().add(Arrays.copyOfRange(body, from, to), 1, List.of()));
         }
-        fanOut.complete(List.of(write(plan, encoded, chunks)), true);
+        fanOut.commit(List.of(write(plan, encoded, chunks)));
         return true;
     }
 
@@ -162,7 +164,7 @@ final class Publisher {
                         Destination.NO_OWNER,
                         "");
         checkQuotas(List.of(plan), Long.MAX_VALUE);
-        fanOut.complete(List.of(write(plan, encoded, chunks)), true);
+        fanOut.commit(List.of(write(plan, encoded, chunks)));
     }
 
     private static JmsFields decode(byte[] encoded) {

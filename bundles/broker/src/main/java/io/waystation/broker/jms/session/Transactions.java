@@ -54,7 +54,7 @@ final class Transactions {
     void send(ClientConnection connection, Caller caller, JmsFields request) {
         Long number = request.find(JmsField.TRANSACTION);
         if (number == null) {
-            fanOut.complete(route(connection, caller, request, Size.EMPTY, false), true);
+            fanOut.commit(route(connection, caller, request, Size.EMPTY, false));
             return;
         }
         Work work = connection.transactions.get(number);
@@ -71,10 +71,10 @@ final class Transactions {
     }
 
     void commit(ClientConnection connection, Caller caller, JmsFields request) {
-        fanOut.complete(collectSends(connection, caller, request, null), true);
-        deliveries
-                .detach(connection, deliveryIds(request))
-                .forEach(delivery -> deliveries.end(delivery, Deliveries.Outcome.ACKNOWLEDGED));
+        List<RoutedMessage> sends = collectSends(connection, caller, request, null);
+        List<Delivery> consumed = deliveries.detach(connection, deliveryIds(request));
+        fanOut.commit(sends, consumed);
+        consumed.forEach(delivery -> deliveries.end(delivery, Deliveries.Outcome.ACKNOWLEDGED));
     }
 
     /** Moves the sends and acknowledgements listed in a request to an XA branch. */
@@ -93,12 +93,16 @@ final class Transactions {
 
     /** Discards the uncommitted sends of a local transaction, if it has any. */
     void discard(ClientConnection connection, @Nullable Long number) {
-        fanOut.complete(takeStaged(connection, number), false);
+        fanOut.rollBack(takeStaged(connection, number));
     }
 
     /** Commits or rolls back the work of an XA branch, leaving it empty. Never fails. */
     void complete(Work work, boolean isCommitted) {
-        fanOut.complete(unstage(work), isCommitted);
+        if (isCommitted) {
+            fanOut.commit(unstage(work), work.acknowledgements);
+        } else {
+            fanOut.rollBack(unstage(work));
+        }
         Deliveries.Outcome outcome =
                 isCommitted ? Deliveries.Outcome.ACKNOWLEDGED : Deliveries.Outcome.FAILED;
         work.acknowledgements.forEach(delivery -> deliveries.end(delivery, outcome));

@@ -21,7 +21,9 @@ record VendorProperties(IgnoredProperties advice) {
         properties.forEach(
                 (name, value) -> {
                     if (isIgnored(name, value, destination, envelope)) {
-                        advice.report(name, () -> describe(sender, destination));
+                        advice.report(
+                                name,
+                                () -> sender.describe() + " sends to the " + destination.address());
                     }
                 });
     }
@@ -44,13 +46,5 @@ record VendorProperties(IgnoredProperties advice) {
 
     private static boolean isSet(@Nullable Object value) {
         return value != null && !value.toString().isEmpty() && !value.toString().equals("0");
-    }
-
-    private static String describe(ClientConnection sender, Destination destination) {
-        return "the JMS client %s%s sends to the %s"
-                .formatted(
-                        sender.clientId.isEmpty() ? sender.id : sender.clientId,
-                        sender.link == null ? "" : " at " + sender.link.address(),
-                        destination.address());
     }
 }

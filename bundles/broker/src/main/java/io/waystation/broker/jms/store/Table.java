@@ -192,13 +192,16 @@ public enum Table {
 
     /**
      * The deduplication key of an uncommitted send. Key: its serial number. Value: destination id,
-     * the key's hash in two parts, the window. Feature level 5.
+     * the key's hash in two parts, the window. Feature level 5. Since release 1.2.0, a hash of the
+     * body follows, which 1.1.0 ignores.
      */
     UNCOMMITTED_KEY('U'),
 
     /**
      * Key: destination id, the hash of a deduplication key in two parts. Value: the times of the
-     * send and of the row's expiry. Feature level 5.
+     * send and of the row's expiry. Feature level 5. Since release 1.2.0, an id and a hash of the
+     * body follow, which 1.1.0 ignores. The row whose hash is 0 voids the destination's rows with a
+     * lower id or none.
      */
     SENT_KEY('K'),
 

@@ -1,5 +1,6 @@
 package io.waystation.broker.remoting.admin;
 
+import io.waystation.broker.group.format.Names;
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.consume.OffsetProcessor;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 
 /** Reports the progress and backlog of consumer groups. Disk reads run on reader threads. */
 public final class BacklogProcessor {
@@ -65,6 +67,43 @@ public final class BacklogProcessor {
                     channel.respond(
                             request.response(ResponseCode.SUCCESS).withBody(stats.encode()));
                 });
+    }
+
+    /** Handles {@link io.waystation.wire.WaystationRequestCode#GET_BACKLOG}. */
+    public void ofReader(RemotingChannel channel, RemotingCommand request) {
+        String group = request.requiredText("consumerGroup");
+        String topic = context.topic(request.requiredText("topic")).name();
+        context.read(
+                channel,
+                request,
+                () ->
+                        channel.respond(
+                                request.response(ResponseCode.SUCCESS)
+                                        .add("messages", backlog(group, topic))));
+    }
+
+    private long backlog(String group, String topic) {
+        long messages = 0;
+        for (String name :
+                List.of(
+                        topic,
+                        Names.popRetryTopic(group, topic),
+                        Names.popRetryTopicV2(group, topic))) {
+            TopicSettings settings = context.view().topic(name);
+            if (settings != null) {
+                messages +=
+                        IntStream.of(context.view().queues().ids(settings))
+                                .mapToLong(
+                                        id ->
+                                                messagesFrom(
+                                                        context.view().queue(settings, id),
+                                                        context.view()
+                                                                .queues()
+                                                                .unreadFrom(group, settings, id)))
+                                .sum();
+            }
+        }
+        return messages;
     }
 
     /** Responds with the offsets of every consumer group on this broker, per topic. */

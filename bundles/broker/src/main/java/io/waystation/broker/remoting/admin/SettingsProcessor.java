@@ -220,7 +220,8 @@ public final class SettingsProcessor {
                 config.notifyConsumerIdsChangedEnable(),
                 defaults.consumeTimeoutMinutes(),
                 defaults.systemFlag(),
-                retryDelays(config.retryDelaysMs()));
+                retryDelays(config.retryDelaysMs()),
+                0);
     }
 
     private List<Long> retryDelays(List<Long> requestedMs) {

@@ -3,11 +3,13 @@ package io.waystation.broker.remoting.admin;
 import io.waystation.broker.group.command.Refusal;
 import io.waystation.broker.group.command.Reply;
 import io.waystation.broker.group.config.TopicPolicies;
+import io.waystation.broker.group.format.Names;
 import io.waystation.broker.group.retention.PolicyCommands;
 import io.waystation.broker.group.storage.StorageGuard;
 import io.waystation.broker.group.storage.TopicUse;
 import io.waystation.broker.remoting.Refusals;
 import io.waystation.broker.stats.Senders;
+import io.waystation.broker.stats.Traffic;
 import io.waystation.spi.settings.data.TopicPolicy;
 import io.waystation.spi.status.Holding;
 import io.waystation.wire.RemotingCommand;
@@ -20,10 +22,12 @@ import java.util.Map;
 
 /** Handles the action of {@link RetentionProcessor} that summarizes one topic. Thread-safe. */
 public record TopicSummaryProcessor(
-        StorageGuard storage, PolicyCommands policies, Senders senders) {
+        StorageGuard storage, PolicyCommands policies, Traffic traffic) {
     /**
      * Responds with the topic's sizes. A row {@code limit.NAME} has the value, and the pattern of
      * the policy that sets it. A row {@code sender.N} has a time, an address and a producer group.
+     * A retry topic's row {@code skipped} counts what the filters of its consumer group have
+     * rejected.
      */
     void summarize(RemotingChannel channel, RemotingCommand request) {
         String topic = request.requiredText("topic");
@@ -48,6 +52,10 @@ public record TopicSummaryProcessor(
         Map<String, String> table = new LinkedHashMap<>();
         Holding holding = use.holding();
         table.put("scheduled", Long.toString(use.pending().scheduled()));
+        table.put("repeats", Long.toString(traffic.repeatsOf(topic)));
+        if (Names.isRetry(topic)) {
+            table.put("skipped", Long.toString(traffic.skippedBy(Names.groupOfRetryTopic(topic))));
+        }
         table.put("half", Long.toString(use.pending().half()));
         table.put(
                 "isCounted",
@@ -66,7 +74,7 @@ public record TopicSummaryProcessor(
                     parts[1] + " " + origin(use.rules().policies(), topic, parts[0]));
         }
         int index = 0;
-        for (Map.Entry<Senders.Sender, Long> each : senders.of(topic).entrySet()) {
+        for (Map.Entry<Senders.Sender, Long> each : traffic.senders().of(topic).entrySet()) {
             Senders.Sender sender = each.getKey();
             table.put(
                     "sender." + index++,

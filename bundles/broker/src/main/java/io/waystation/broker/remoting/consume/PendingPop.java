@@ -16,6 +16,7 @@ import io.waystation.broker.remoting.Refusals;
 import io.waystation.broker.stats.Traffic;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.ResponseCode;
+import io.waystation.wire.WaystationRequestCode;
 import io.waystation.wire.header.PopResponseHeader;
 import io.waystation.wire.message.MessageProperties;
 import io.waystation.wire.message.MessageWriter;
@@ -32,6 +33,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 import java.util.function.LongConsumer;
@@ -60,6 +62,7 @@ final class PendingPop extends PopCommand {
     private final StringBuilder attemptsBefore = new StringBuilder();
     private ByteBuf body = Unpooled.EMPTY_BUFFER;
     private long takenBytes;
+    private long skipped;
 
     /**
      * The POP request and the connection to respond on.
@@ -67,6 +70,7 @@ final class PendingPop extends PopCommand {
      * @param isServed tests whether this broker currently serves the consumers in the client's zone
      * @param onOrderedRead receives the queue of each message that an ordered request takes
      * @param holder the client for which the deliveries are renewed, if any
+     * @param start the value of {@link PopCommand#start}
      */
     record Origin(
             RemotingChannel channel,
@@ -74,7 +78,8 @@ final class PendingPop extends PopCommand {
             BrokerContext context,
             BooleanSupplier isServed,
             LongConsumer onOrderedRead,
-            @Nullable PopHolder holder) {}
+            @Nullable PopHolder holder,
+            OptionalLong start) {}
 
     private record Queue(String retryMark, int queueId) {
         static Queue of(Location place) {
@@ -120,6 +125,17 @@ final class PendingPop extends PopCommand {
     @Override
     protected String attemptId() {
         return origin.request.optionalText("attemptId", "");
+    }
+
+    @Override
+    protected OptionalLong start() {
+        return origin.start;
+    }
+
+    @Override
+    protected void skipped(long messages) {
+        skipped += messages;
+        origin.context.traffic().skipped(parameters().group(), messages);
     }
 
     @Override
@@ -258,13 +274,17 @@ final class PendingPop extends PopCommand {
     }
 
     private RemotingCommand response(int code, long timeMs, long rest) {
-        return PopResponseHeader.writeRest(
-                PopResponseHeader.write(
-                        origin.request.response(code),
-                        timeMs,
-                        parameters().invisibleMs(),
-                        reviveQueue()),
-                rest);
+        RemotingCommand response =
+                PopResponseHeader.writeRest(
+                        PopResponseHeader.write(
+                                origin.request.response(code),
+                                timeMs,
+                                parameters().invisibleMs(),
+                                reviveQueue()),
+                        rest);
+        return skipped == 0
+                ? response
+                : response.add(WaystationRequestCode.FILTERED_FIELD, skipped);
     }
 
     private int reviveQueue() {

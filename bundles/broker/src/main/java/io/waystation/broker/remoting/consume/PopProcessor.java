@@ -17,6 +17,7 @@ import io.waystation.broker.rate.PollPacer;
 import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.Refusals;
 import io.waystation.broker.remoting.session.Sessions;
+import io.waystation.spi.alarm.ReplicaAlarms;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.ResponseCode;
 import io.waystation.wire.WaystationRequestCode;
@@ -36,6 +37,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
@@ -61,6 +63,7 @@ public final class PopProcessor {
     private final Sessions sessions;
     private final StandbyPops standby;
     private final PollPacer pacer;
+    private final FilterChanges filters;
     private final Runnable onHold;
 
     /**
@@ -70,7 +73,12 @@ public final class PopProcessor {
      *     periodically; must not block
      */
     public PopProcessor(
-            BrokerContext context, PopCommands popCommands, Sessions sessions, Runnable onHold) {
+            BrokerContext context,
+            PopCommands popCommands,
+            Sessions sessions,
+            ReplicaAlarms alarms,
+            Runnable onHold) {
+        filters = new FilterChanges(context, alarms);
         this.onHold = onHold;
         this.context = context;
         this.popCommands = popCommands;
@@ -126,8 +134,20 @@ public final class PopProcessor {
                         queue ->
                                 Optional.ofNullable(sessions.consumers(header.consumerGroup()))
                                         .ifPresent(session -> session.reads(channel, queue)),
-                        holder(request));
+                        holder(request),
+                        start(request));
+        filters.observe(
+                header.consumerGroup(),
+                topic,
+                orElse(header.expression(), SubscriptionData.ALL),
+                channel);
         admit(channel, new PendingPop(origin, wanted, filter, Permits.UNLIMITED));
+    }
+
+    private static OptionalLong start(RemotingCommand request) {
+        return request.has(WaystationRequestCode.START_FIELD)
+                ? OptionalLong.of(request.requiredLong(WaystationRequestCode.START_FIELD))
+                : OptionalLong.empty();
     }
 
     private static @Nullable PopHolder holder(RemotingCommand request) {

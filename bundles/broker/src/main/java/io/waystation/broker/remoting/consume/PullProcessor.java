@@ -5,6 +5,7 @@ import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.lifecycle.MasterQueries;
 import io.waystation.broker.group.metadata.OffsetCommands;
 import io.waystation.broker.group.readers.StartOffsets;
+import io.waystation.broker.group.state.SkippedMessages;
 import io.waystation.broker.limits.ClientCompatibility;
 import io.waystation.broker.rate.Permits;
 import io.waystation.broker.rate.PollPacer;
@@ -398,6 +399,10 @@ public final class PullProcessor {
             return;
         }
         long next = found.read().nextOffset();
+        context.traffic()
+                .skipped(
+                        pull.header().consumerGroup(),
+                        SkippedMessages.count(pull.queue(), from, found.read()));
         sessions.redelivery().delivered(pull.header().consumerGroup(), pull.queueKey(), from, next);
         if (found.read().count() > 0) {
             acknowledgements.delivered(

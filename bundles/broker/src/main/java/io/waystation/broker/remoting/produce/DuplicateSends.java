@@ -2,6 +2,7 @@ package io.waystation.broker.remoting.produce;
 
 import io.waystation.broker.group.command.Refusal;
 import io.waystation.broker.group.lifecycle.MasterQueries;
+import io.waystation.broker.remoting.resend.Division;
 import io.waystation.broker.remoting.resend.SendDeduplicator;
 import io.waystation.spi.env.SerialExecutor;
 
@@ -22,7 +23,7 @@ record DuplicateSends(SendDeduplicator deduplicator, MasterQueries master, Seria
     }
 
     private void attempt(PendingSend send, Consumer<PendingSend> store, int attempts) {
-        SendDeduplicator.Division division;
+        Division division;
         try {
             division = deduplicator.divide(send.topic(), send.messages());
         } catch (RuntimeException e) {

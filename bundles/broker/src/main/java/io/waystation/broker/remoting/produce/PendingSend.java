@@ -1,12 +1,13 @@
 package io.waystation.broker.remoting.produce;
 
+import io.waystation.broker.group.alarm.DifferingRepeats;
 import io.waystation.broker.group.command.Refusal;
 import io.waystation.broker.group.format.MessageDraft;
 import io.waystation.broker.group.format.Names;
 import io.waystation.broker.group.produce.SendCommand;
 import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.Refusals;
-import io.waystation.broker.remoting.resend.SendDeduplicator;
+import io.waystation.broker.remoting.resend.Division;
 import io.waystation.broker.stats.Traffic;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.ResponseCode;
@@ -29,10 +30,10 @@ final class PendingSend extends SendCommand {
     /** The consumer group that returns a failed message with this send; null for any other send. */
     private final @Nullable String failedGroup;
 
-    /** The drafts whose locations the response reports. */
-    private List<MessageDraft> results;
+    private final String producerGroup;
 
-    private Runnable onRelease = () -> {};
+    /** Null unless a duplicate window has examined the send. */
+    private @Nullable Division division;
 
     /**
      * The request and the connection to respond on.
@@ -44,6 +45,7 @@ final class PendingSend extends SendCommand {
             RemotingChannel channel,
             RemotingCommand request,
             BrokerContext context,
+            DifferingRepeats alarms,
             @Nullable String uniqueKey,
             @Nullable String recallHandle) {}
 
@@ -55,7 +57,7 @@ final class PendingSend extends SendCommand {
                 header.defaultTopicQueueNums(),
                 messages);
         this.origin = origin;
-        results = messages;
+        producerGroup = header.producerGroup();
         failedGroup =
                 header.reconsumeTimes() > 0 && Names.isRetry(header.topic())
                         ? Names.groupOfRetryTopic(header.topic())
@@ -66,7 +68,7 @@ final class PendingSend extends SendCommand {
 
     @Override
     public void committed() {
-        release();
+        release(true);
         long waitedNs = origin.context.clock().monotonicNs() - sinceNs;
         Traffic traffic = origin.context.traffic();
         if (failedGroup != null) {
@@ -78,29 +80,55 @@ final class PendingSend extends SendCommand {
     }
 
     /** Stores only the new messages, and reports the originals of the others. */
-    void divide(SendDeduplicator.Division division) {
-        storeOnly(division.fresh());
-        results = division.results();
-        onRelease = division.onEnd();
+    void divide(Division parts) {
+        storeOnly(parts.fresh());
+        division = parts;
     }
 
     /** Completes a send whose messages were all stored before. */
     void repeated() {
-        release();
+        release(true);
         respond();
     }
 
     private void respond() {
-        if (!origin.request.isOneWay()) {
-            origin.channel.respond(
-                    SendResponseHeader.write(
-                                    origin.request.response(ResponseCode.SUCCESS),
-                                    messageId(),
-                                    results.getFirst().queueId(),
-                                    results.getFirst().queueOffset(),
-                                    origin.uniqueKey)
-                            .addIfPresent(SendResponseHeader.RECALL_HANDLE, origin.recallHandle));
+        if (division != null && !division.repeats().isEmpty()) {
+            reportRepeats(division);
         }
+        if (origin.request.isOneWay()) {
+            return;
+        }
+        List<MessageDraft> results = division == null ? messages() : division.results();
+        RemotingCommand response =
+                SendResponseHeader.write(
+                                origin.request.response(ResponseCode.SUCCESS),
+                                messageId(results),
+                                results.getFirst().queueId(),
+                                results.getFirst().queueOffset(),
+                                origin.uniqueKey)
+                        .addIfPresent(SendResponseHeader.RECALL_HANDLE, origin.recallHandle);
+        origin.channel.respond(
+                division == null
+                        ? response
+                        : SendResponseHeader.writeRepeats(response, division.repeats()));
+    }
+
+    private void reportRepeats(Division parts) {
+        origin.context.traffic().repeated(topic(), parts.repeats().cardinality());
+        String key = parts.differingKey();
+        if (key != null) {
+            origin.alarms.ofTopic(
+                    topic(),
+                    () ->
+                            new DifferingRepeats.Repeat(
+                                    key, describeSender(producerGroup, origin.channel)));
+        }
+    }
+
+    /** Names a producer in an alarm. */
+    static String describeSender(String producerGroup, RemotingChannel channel) {
+        return "the producer group %s at %s"
+                .formatted(Names.printable(producerGroup), channel.remoteAddress().getHostString());
     }
 
     @Override
@@ -135,13 +163,18 @@ final class PendingSend extends SendCommand {
 
     /** Releases the request's buffer without responding. */
     void release() {
-        origin.channel.flow().addRequestBytes(-retainedBytes);
-        origin.request.release();
-        onRelease.run();
+        release(false);
     }
 
-    private String messageId() {
-        List<MessageDraft> messages = results;
+    private void release(boolean isAcknowledged) {
+        origin.channel.flow().addRequestBytes(-retainedBytes);
+        origin.request.release();
+        if (division != null) {
+            division.end(isAcknowledged);
+        }
+    }
+
+    private String messageId(List<MessageDraft> messages) {
         HostAddress storeHost = origin.context.storeHost();
         String first = OffsetMessageId.encode(storeHost, messages.get(0).position());
         if (messages.size() == 1) {

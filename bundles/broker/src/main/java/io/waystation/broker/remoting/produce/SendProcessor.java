@@ -1,5 +1,6 @@
 package io.waystation.broker.remoting.produce;
 
+import io.waystation.broker.group.alarm.DifferingRepeats;
 import io.waystation.broker.group.alarm.IgnoredProperties;
 import io.waystation.broker.group.command.Refusal;
 import io.waystation.broker.group.format.ConsumerGroupSettings;
@@ -56,6 +57,9 @@ public final class SendProcessor {
     private static final int CRC_MASK = 0x7FFF_FFFF;
     private static final int BATCH_MESSAGES_MAX = 16_384;
 
+    /** The producer group of {@code mqadmin queryMsgById -s true}, whose sends are no repeats. */
+    private static final String MQADMIN_RESEND_GROUP = "ReSendMsgById";
+
     /** The lifetime of a queue lock. Clients renew their locks every 20 s. */
     private static final long LOCK_NS = TimeUnit.SECONDS.toNanos(60);
 
@@ -67,6 +71,7 @@ public final class SendProcessor {
     private final DuplicateSends duplicates;
     private final TimerCancels cancels;
     private final IgnoredProperties advice;
+    private final DifferingRepeats differing;
     private final RequestForwarder forwarder;
     private final SendPacer pacer;
 
@@ -90,6 +95,7 @@ public final class SendProcessor {
         duplicates = new DuplicateSends(deduplicator, group.master, context.timers());
         cancels = new TimerCancels(context, group.pending);
         advice = new IgnoredProperties(group.alarms, context.clock());
+        differing = new DifferingRepeats(group.alarms, context.clock());
         this.sessions = sessions;
         this.deduplicator = deduplicator;
         this.forwarder = forwarder;
@@ -118,10 +124,16 @@ public final class SendProcessor {
             }
             // Skip deduplication at a disaster-recovery site that has been fenced, because its log
             // holds messages that the site failover has discarded.
-            boolean mayCheck = site.fence().readRefusal() == null;
+            boolean mayCheck =
+                    site.fence().readRefusal() == null
+                            && !header.producerGroup().equals(MQADMIN_RESEND_GROUP);
             if (mayCheck
                     && deduplicator.respondIfDuplicate(
-                            channel, request, header, pending::respondRefused)) {
+                            channel,
+                            request,
+                            header,
+                            count -> context.traffic().repeated(header.topic(), count),
+                            pending::respondRefused)) {
                 return;
             }
             RateLimiter limiter =
@@ -274,7 +286,8 @@ public final class SendProcessor {
                 deliverAtMs == DeliveryTime.NOW || uniqueKey == null
                         ? null
                         : new RecallHandle(topic, context.group(), deliverAtMs, uniqueKey).encode();
-        return new PendingSend.Origin(channel, request, context, uniqueKey, recallHandle);
+        return new PendingSend.Origin(
+                channel, request, context, differing, uniqueKey, recallHandle);
     }
 
     private void advise(RemotingChannel channel, SendRequestHeader header, PropertyScan scan) {
@@ -290,11 +303,9 @@ public final class SendProcessor {
             advice.report(
                     ignored,
                     () ->
-                            "the producer group %s at %s sends to the topic %s"
-                                    .formatted(
-                                            Names.printable(header.producerGroup()),
-                                            channel.remoteAddress().getHostString(),
-                                            header.topic()));
+                            PendingSend.describeSender(header.producerGroup(), channel)
+                                    + " sends to the topic "
+                                    + header.topic());
         }
     }
 

@@ -4,6 +4,9 @@ import io.waystation.broker.group.format.KeyHash;
 import io.waystation.broker.group.format.MessageDraft;
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.state.GroupView;
+import io.waystation.broker.remoting.resend.Claims.Claim;
+import io.waystation.broker.remoting.resend.StoredCopies.Copy;
+import io.waystation.broker.remoting.resend.StoredCopies.Period;
 import io.waystation.spi.env.NodeClock;
 import io.waystation.spi.log.MessageEntry;
 import io.waystation.wire.message.Deduplication;
@@ -39,22 +42,32 @@ final class DuplicateWindow {
     /**
      * What makes a message a repeat.
      *
-     * @param key the deduplication key; null if the id and the content have to match
+     * @param name its deduplication key, or else its id
+     * @param isKey false if it is the id, so that the content has to match too
      * @param indexHash the hash under which the key index has an earlier copy
-     * @param fingerprint a hash that all copies share
      */
-    private record Identity(
-            MessageDraft draft, @Nullable String key, long indexHash, long fingerprint) {
-        boolean matches(StoredMessage stored) {
-            return key == null
-                    ? SentMessage.of(draft).isIdenticalTo(stored)
-                    : key.equals(keyOf(stored.propertiesBytes()));
+    private record Identity(MessageDraft draft, String name, boolean isKey, long indexHash) {
+        /** Returns a hash that all copies share. */
+        long fingerprint() {
+            return isKey ? indexHash : indexHash + draft.bodyCrc();
         }
 
-        boolean matches(Identity other) {
-            return key == null
-                    ? SentMessage.of(draft).equals(SentMessage.of(other.draft))
-                    : key.equals(other.key);
+        boolean names(StoredMessage stored) {
+            return isKey
+                    ? name.equals(keyOf(stored.propertiesBytes()))
+                    : StoredCopies.hasId(stored, name);
+        }
+
+        boolean hasContentOf(StoredMessage stored) {
+            return isKey
+                    ? draft.body().equals(stored.body())
+                    : SentMessage.of(draft).isIdenticalTo(stored);
+        }
+
+        boolean repeats(Identity other) {
+            return isKey == other.isKey
+                    && name.equals(other.name)
+                    && (isKey || SentMessage.of(draft).equals(SentMessage.of(other.draft)));
         }
     }
 
@@ -71,72 +84,102 @@ final class DuplicateWindow {
     }
 
     /** Returns null if a copy of one of the messages is still being stored. */
-    SendDeduplicator.@Nullable Division divide(TopicSettings topic, List<MessageDraft> drafts) {
+    @Nullable Division divide(TopicSettings topic, List<MessageDraft> drafts) {
         claims.releaseApplied();
-        Map<Long, Identity> claimed = HashMap.newHashMap(drafts.size());
+        Map<Long, Claim> claimed = HashMap.newHashMap(drafts.size());
         List<@Nullable Identity> identities = new ArrayList<>(drafts.size());
         for (MessageDraft draft : drafts) {
             Identity identity = identify(topic.name(), draft);
             identities.add(identity);
-            if (identity != null && !claimed.containsKey(identity.fingerprint)) {
-                if (!claims.tryClaim(identity.fingerprint)) {
-                    claims.release(claimed.keySet(), 0);
+            if (identity != null && !claimed.containsKey(identity.indexHash)) {
+                Claim claim = claims.claim(identity.indexHash, identity.fingerprint());
+                if (claim == Claim.REFUSED) {
+                    claims.release(claimed.keySet(), 0, false);
                     return null;
                 }
-                claimed.put(identity.fingerprint, identity);
+                claimed.put(identity.indexHash, claim);
             }
         }
-        List<MessageDraft> fresh = new ArrayList<>(drafts.size());
-        List<MessageDraft> results = new ArrayList<>(drafts.size());
+        Division division =
+                new Division(
+                        (position, isAcknowledged) ->
+                                claims.release(claimed.keySet(), position, isAcknowledged));
+        Map<Long, Identity> newest = HashMap.newHashMap(drafts.size());
         try {
             for (int i = 0; i < drafts.size(); i++) {
                 Identity identity = identities.get(i);
-                MessageDraft original =
-                        identity == null ? null : original(topic, identity, claimed);
-                results.add(original == null ? drafts.get(i) : original);
-                if (original == null) {
-                    fresh.add(indexed(drafts.get(i), identity));
+                if (identity == null) {
+                    division.addNew(drafts.get(i));
+                } else {
+                    add(
+                            topic,
+                            identity,
+                            claimed.get(identity.indexHash) == Claim.ONLY,
+                            newest,
+                            division);
                 }
             }
         } catch (RuntimeException e) {
-            claims.release(claimed.keySet(), 0);
+            division.end(false);
             throw e;
         }
-        return new SendDeduplicator.Division(
-                fresh,
-                results,
-                () ->
-                        claims.release(
-                                claimed.keySet(),
-                                fresh.isEmpty() ? 0 : fresh.getLast().position()));
+        return division;
     }
 
-    /** Returns a draft that has or gets the location of the first copy, or null for a new one. */
-    private @Nullable MessageDraft original(
-            TopicSettings topic, Identity identity, Map<Long, Identity> firstInBatch) {
-        Identity first = firstInBatch.getOrDefault(identity.fingerprint, identity);
-        if (first.draft != identity.draft) {
-            return first.matches(identity) ? first.draft : null;
+    /**
+     * Adds a message as new or as a repeat.
+     *
+     * @param isIndexCurrent false if a different message with its id is in flight
+     * @param newest the send's latest messages so far that are no repeats of each other, by index
+     *     hash
+     */
+    private void add(
+            TopicSettings topic,
+            Identity identity,
+            boolean isIndexCurrent,
+            Map<Long, Identity> newest,
+            Division division) {
+        MessageDraft draft = identity.draft;
+        Identity earlier = newest.get(identity.indexHash);
+        if (earlier != null && identity.repeats(earlier)) {
+            division.addRepeat(
+                    earlier.draft,
+                    draft.body().equals(earlier.draft.body()) ? null : identity.name);
+            return;
         }
+        newest.put(identity.indexHash, identity);
+        long toMs = recent.add(identity.fingerprint());
+        Copy original = earlier == null && isIndexCurrent ? original(topic, identity, toMs) : null;
+        if (original == null) {
+            division.addNew(indexed(draft, identity));
+        } else {
+            draft.setLocation(original.queueId(), original.offset(), original.position());
+            division.addRepeat(draft, original.isSame() ? null : identity.name);
+        }
+    }
+
+    /** Returns the stored message that one repeats, given the latest time at which it can be. */
+    private @Nullable Copy original(TopicSettings topic, Identity identity, long toMs) {
         long fromMs = clock.wallMs() - topic.duplicateWindowSeconds() * MS_PER_S;
-        long toMs = recent.add(identity.fingerprint);
         if (toMs < fromMs) {
             return null;
         }
         // The store keeps the positions of the last range, so whole seconds spare it a search.
-        List<StoredCopies.Location> found =
-                copies.find(
+        Copy copy =
+                copies.newest(
                         topic,
                         identity.indexHash,
-                        fromMs - fromMs % MS_PER_S,
-                        toMs,
-                        stored -> stored.storeTimestamp() >= fromMs && identity.matches(stored));
-        if (found.isEmpty()) {
+                        new Period(fromMs - fromMs % MS_PER_S, toMs),
+                        stored -> stored.storeTimestamp() >= fromMs && identity.names(stored),
+                        identity::hasContentOf);
+        if (copy == null || identity.isKey) {
+            return copy;
+        }
+        if (!copy.isSame()) {
             return null;
         }
-        StoredCopies.Location at = found.getFirst();
-        identity.draft.setLocation(at.queueId(), at.offset(), at.position());
-        return identity.draft;
+        // The id may have been used for other content since.
+        return toMs == Long.MAX_VALUE ? copy : original(topic, identity, Long.MAX_VALUE);
     }
 
     private static @Nullable Identity identify(String topic, MessageDraft draft) {
@@ -145,15 +188,10 @@ final class DuplicateWindow {
         }
         String key = keyOf(draft.properties());
         if (key != null) {
-            long hash = KeyHash.of(topic, INDEX_PREFIX + key);
-            return new Identity(draft, key, hash, hash);
+            return new Identity(draft, key, true, KeyHash.of(topic, INDEX_PREFIX + key));
         }
         String id = MessageProperties.get(draft.properties(), PropertyName.UNIQ_KEY);
-        if (id == null) {
-            return null;
-        }
-        long hash = KeyHash.of(topic, id);
-        return new Identity(draft, null, hash, hash + draft.bodyCrc());
+        return id == null ? null : new Identity(draft, id, false, KeyHash.of(topic, id));
     }
 
     private static @Nullable String keyOf(ByteBuffer properties) {
@@ -165,8 +203,8 @@ final class DuplicateWindow {
     }
 
     /** Adds the deduplication key to the draft's index keys, in place of the last if it is full. */
-    private static MessageDraft indexed(MessageDraft draft, @Nullable Identity identity) {
-        if (identity == null || identity.key == null) {
+    private static MessageDraft indexed(MessageDraft draft, Identity identity) {
+        if (!identity.isKey) {
             return draft;
         }
         int count = Math.min(draft.keyCount() + 1, MessageEntry.KEYS_MAX);

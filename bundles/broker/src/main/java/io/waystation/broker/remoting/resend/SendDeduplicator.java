@@ -6,7 +6,8 @@ import io.waystation.broker.group.format.MessageDraft;
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.lifecycle.MasterQueries;
 import io.waystation.broker.group.state.GroupView;
-import io.waystation.broker.remoting.resend.StoredCopies.Location;
+import io.waystation.broker.remoting.resend.StoredCopies.Copy;
+import io.waystation.broker.remoting.resend.StoredCopies.Period;
 import io.waystation.spi.env.NodeClock;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.store.QueueIndex;
@@ -23,9 +24,13 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 
 /**
  * Recognizes repeated sends, which get the original's result. For a minute after an election, it
@@ -33,8 +38,8 @@ import java.util.function.Consumer;
  * always checks a topic that has a duplicate window.
  *
  * <p>The whole message is compared, because RocketMQ's client keeps the unique key when an
- * application reuses a message object. Delayed and half messages are never treated as duplicates.
- * Thread-safe.
+ * application reuses a message object. For the same reason, an id matches only its newest message.
+ * Delayed and half messages are never treated as duplicates. Thread-safe.
  */
 public final class SendDeduplicator {
     /**
@@ -59,17 +64,13 @@ public final class SendDeduplicator {
     /** Whether another site may have written to the log since the election. Guarded by this. */
     private boolean mayHaveMirrored = true;
 
-    private record Election(long untilNs, long lastTimeMs) {}
-
     /**
-     * The messages of a send to a topic with a duplicate window.
+     * The start of a mastership.
      *
-     * @param fresh those that have to be stored
-     * @param results for each message of the send, a draft that has its location once the fresh
-     *     ones are stored
-     * @param onEnd must be run once, when the send has been stored or refused
+     * @param reused the hashes of the previous master's last ids that have been sent with other
+     *     content since
      */
-    public record Division(List<MessageDraft> fresh, List<MessageDraft> results, Runnable onEnd) {}
+    private record Election(long untilNs, long lastTimeMs, Set<Long> reused) {}
 
     public SendDeduplicator(
             GroupView view, MasterQueries masterQueries, HostAddress storeHost, NodeClock clock) {
@@ -85,7 +86,11 @@ public final class SendDeduplicator {
      * node becomes master, before it writes.
      */
     public synchronized void elected(boolean isPrimarySite) {
-        election = new Election(clock.monotonicNs() + WINDOW_NS, view.lastTimeMs());
+        election =
+                new Election(
+                        clock.monotonicNs() + WINDOW_NS,
+                        view.lastTimeMs(),
+                        ConcurrentHashMap.newKeySet());
         mayHaveMirrored = !isPrimarySite;
         window = null;
     }
@@ -112,7 +117,9 @@ public final class SendDeduplicator {
     public @Nullable Division divide(String topic, List<MessageDraft> messages) {
         TopicSettings settings = view.topic(topic);
         if (settings == null) {
-            return new Division(messages, messages, () -> {});
+            Division allNew = new Division((_, _) -> {});
+            messages.forEach(allNew::addNew);
+            return allNew;
         }
         DuplicateWindow current = window;
         return (current == null ? openWindow() : current).divide(settings, messages);
@@ -133,6 +140,7 @@ public final class SendDeduplicator {
     /**
      * Responds to a validated send if it is a duplicate. May read the disk.
      *
+     * @param counted receives the number of repeats before the response
      * @param refused called instead of responding if the group would currently refuse a new write,
      *     for example because fewer than {@code minInSync} replicas are in sync
      * @return false if the send is new and has to be stored
@@ -141,15 +149,18 @@ public final class SendDeduplicator {
             RemotingChannel channel,
             RemotingCommand request,
             SendRequestHeader header,
+            IntConsumer counted,
             Consumer<Refusal> refused) {
         RemotingCommand response = firstResponse(request, header);
         if (response == null) {
             return false;
         }
+        int count = header.batch() ? SentMessage.of(request, header).size() : 1;
         request.retain();
         masterQueries.whenWritable(
                 () -> {
                     request.release();
+                    counted.accept(count);
                     channel.respond(response);
                 },
                 refusal -> {
@@ -172,27 +183,35 @@ public final class SendDeduplicator {
         if (topic == null || key == null) {
             return null;
         }
-        for (Location first : candidates(topic, key, last)) {
-            List<String> ids = identicalIds(topic, first, messages);
-            if (ids.size() == messages.size()) {
-                return SendResponseHeader.write(
+        long keyHash = KeyHash.of(topic.name(), key);
+        Period period = new Period(last.lastTimeMs - AGE_MS_MAX, last.lastTimeMs);
+        Copy first =
+                last.reused.contains(keyHash)
+                        ? null
+                        : copies.newest(
+                                topic,
+                                keyHash,
+                                period,
+                                stored -> StoredCopies.hasId(stored, key),
+                                _ -> true);
+        if (first == null) {
+            return null;
+        }
+        List<String> ids = identicalIds(topic, first, messages);
+        if (ids.size() < messages.size()) {
+            last.reused.add(keyHash);
+            return null;
+        }
+        BitSet all = new BitSet();
+        all.set(0, ids.size());
+        return SendResponseHeader.writeRepeats(
+                SendResponseHeader.write(
                         request.response(ResponseCode.SUCCESS),
                         String.join(",", ids),
                         first.queueId(),
                         first.offset(),
-                        header.batch() ? null : key);
-            }
-        }
-        return null;
-    }
-
-    private List<Location> candidates(TopicSettings topic, String key, Election last) {
-        return copies.find(
-                topic,
-                KeyHash.of(topic.name(), key),
-                last.lastTimeMs - AGE_MS_MAX,
-                last.lastTimeMs,
-                _ -> true);
+                        header.batch() ? null : key),
+                all);
     }
 
     /**
@@ -200,8 +219,7 @@ public final class SendDeduplicator {
      * Returns the ids of the matching stored messages, up to the first mismatch. Their offsets must
      * be consecutive, because a response carries only the first offset of a batch.
      */
-    private List<String> identicalIds(
-            TopicSettings topic, Location first, List<SentMessage> messages) {
+    private List<String> identicalIds(TopicSettings topic, Copy first, List<SentMessage> messages) {
         List<String> ids = new ArrayList<>();
         QueueIndex.Limits limits =
                 new QueueIndex.Limits(messages.size(), BatchRecord.LENGTH_MAX, messages.size());

@@ -67,14 +67,23 @@ final class RetryDelaysTest {
     @Test
     void keepsItsLevel3FormatAfterTheFieldsThatEarlierReleasesRead() {
         String fields = "00000001" + "00000010" + "0000000f" + "00000000" + "000167";
-        assertFormat("012e" + fields, List.of());
-        assertFormat("016e" + fields + "02" + "000001f4" + "0000ea60", List.of(500L, 60_000L));
+        assertFormat("012e" + fields, List.of(), 0);
+        assertFormat("016e" + fields + "02" + "000001f4" + "0000ea60", List.of(500L, 60_000L), 0);
     }
 
-    private static void assertFormat(String stored, List<Long> delaysMs) {
+    @Test
+    void keepsItsLevel6FormatWithTheCreationTime() {
+        String fields = "00000001" + "00000010" + "0000000f" + "00000000" + "000167";
+        assertFormat(
+                "01ee" + fields + "01" + "000001f4" + "000001a2d7c3e000",
+                List.of(500L),
+                0x1a2d7c3e000L);
+    }
+
+    private static void assertFormat(String stored, List<Long> delaysMs, long createdAtMs) {
         ConsumerGroupSettings group =
                 new ConsumerGroupSettings(
-                        "g", true, true, true, false, 1, 16, true, 15, 0, delaysMs);
+                        "g", true, true, true, false, 1, 16, true, 15, 0, delaysMs, createdAtMs);
         ByteBuffer out = ByteBuffer.allocate(EntryCodec.groupLength(group));
         EntryCodec.putGroup(out, group, false);
         assertEquals(stored, HexFormat.of().formatHex(out.array(), 0, out.position()));

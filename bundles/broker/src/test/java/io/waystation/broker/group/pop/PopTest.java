@@ -338,7 +338,7 @@ final class PopTest extends PopFixture {
                 .topics()
                 .putGroup(
                         new ConsumerGroupSettings(
-                                "g", true, true, true, true, 1, 1, true, 15, 0, List.of()),
+                                "g", true, true, true, true, 1, 1, true, 15, 0, List.of(), 0),
                         group.completion("group"));
         sendToOneQueue("a", "b");
         pop(PopProbe.ordered(1, INVISIBLE_MS));

@@ -132,7 +132,7 @@ final class UndeleteTest extends PopFixture {
     void aGroupReturnsWithWhatMqadminDeletesAfterIt() {
         ConsumerGroupSettings settings =
                 new ConsumerGroupSettings(
-                        "g", true, true, false, true, 1, 3, true, 15, 0, List.of(500L));
+                        "g", true, true, false, true, 1, 3, true, 15, 0, List.of(500L), 0);
         RequestMode mode = new RequestMode("g", "T", true, 2);
         sendToOneQueue("a", "b", "c");
         group.engine.topics().putGroup(settings, group.completion(""));

@@ -79,7 +79,7 @@ final class JmsDestinationCommands {
             if (!isJson() && !isPiped() && figures instanceof ObjectNode object) {
                 roundRate(object, "enqueuedPerSecond");
                 roundRate(object, "dequeuedPerSecond");
-                columns.addAll(List.of("dropped", "evicted"));
+                columns.addAll(List.of("dropped", "evicted", "repeats"));
             }
             printOne(figures, columns.toArray(String[]::new));
         }

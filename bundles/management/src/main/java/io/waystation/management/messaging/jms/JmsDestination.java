@@ -28,6 +28,7 @@ import java.util.Locale;
  * @param holdsDeadLetters whether this is a dead-letter queue or an expiry queue
  * @param dropped the messages that slow or offline subscribers have lost to a policy; -1 if unknown
  * @param evicted the subscriptions that a policy has disconnected or expired; -1 if unknown
+ * @param repeats the sends that the duplicate window has dropped at this master; -1 if unknown
  * @param declared whether it is never deleted for being idle; null if its master does not tell
  */
 public record JmsDestination(
@@ -54,7 +55,8 @@ public record JmsDestination(
         boolean holdsDeadLetters,
         long dropped,
         long evicted,
-        @Nullable Boolean declared) {
+        @Nullable Boolean declared,
+        long repeats) {
     /** The names of the numeric settings. */
     public static final List<String> NUMERIC_SETTINGS =
             List.of("messagesMax", "bytesMax", "deliveriesMax", "redeliveryDelayMs");
@@ -108,6 +110,7 @@ public record JmsDestination(
                 figures != null && figures.isDeadLetterQueue(),
                 figures == null ? -1 : figures.dropped(),
                 figures == null ? -1 : figures.evicted(),
-                (Boolean) item.get(JmsField.PROPERTIES).get("declared"));
+                (Boolean) item.get(JmsField.PROPERTIES).get("declared"),
+                figures == null ? -1 : figures.repeats());
     }
 }

@@ -39,8 +39,11 @@ public final class Summaries {
      *
      * @param retrying the failed messages that wait for their next delivery
      * @param deadLetters the dead letters that nobody has redelivered or discarded
+     * @param skipped the messages that the group's filters have rejected. Each master counts them
+     *     since its node started
      */
-    public record GroupSummary(String group, int members, long retrying, long deadLetters) {}
+    public record GroupSummary(
+            String group, int members, long retrying, long deadLetters, long skipped) {}
 
     /**
      * The messages that deleting a topic discards, including scheduled and half messages.
@@ -111,14 +114,22 @@ public final class Summaries {
             summary = "Counts a consumer group's members, waiting retries and pending dead letters")
     public GroupSummary ofGroup(String group) {
         return context.on(Resource.group(group))
-                .read(
-                        ConsumerGroups.SEE_GROUPS,
-                        () ->
-                                new GroupSummary(
-                                        group,
-                                        groups.members(group).size(),
-                                        retrying(group),
-                                        deadLetters(group)));
+                .read(ConsumerGroups.SEE_GROUPS, () -> summarize(group));
+    }
+
+    private GroupSummary summarize(String group) {
+        List<Response> retries = requestAll(Names.RETRY_PREFIX + group);
+        TopicSummary delayed = combine(retries);
+        long skipped =
+                retries.stream()
+                        .mapToLong(each -> Long.parseLong(each.table.getOrDefault("skipped", "0")))
+                        .sum();
+        return new GroupSummary(
+                group,
+                groups.members(group).size(),
+                retrying(group, delayed),
+                deadLetters(group),
+                delayed.problems().isEmpty() ? skipped : -1);
     }
 
     private long deadLetters(String group) {
@@ -127,8 +138,7 @@ public final class Summaries {
     }
 
     /** A retry is a scheduled message until it is due, and then lag in a retry topic. */
-    private long retrying(String group) {
-        TopicSummary delayed = read(Names.RETRY_PREFIX + group);
+    private long retrying(String group, TopicSummary delayed) {
         long due =
                 groups.progress(group).stream()
                         .filter(queue -> Names.isRetryTopic(queue.topic()))
@@ -138,10 +148,17 @@ public final class Summaries {
     }
 
     private TopicSummary read(String topic) {
+        return combine(requestAll(topic));
+    }
+
+    private List<Response> requestAll(String topic) {
+        return Requests.map(requests.groups().read().groups(), group -> request(group, topic));
+    }
+
+    private static TopicSummary combine(List<Response> responses) {
         SortedMap<String, Map<String, String>> tables = new TreeMap<>();
         List<Text> problems = new ArrayList<>();
-        for (Response each :
-                Requests.map(requests.groups().read().groups(), group -> request(group, topic))) {
+        for (Response each : responses) {
             each.problem.ifPresentOrElse(problems::add, () -> tables.put(each.group, each.table));
         }
         return TopicSummary.of(tables, problems);

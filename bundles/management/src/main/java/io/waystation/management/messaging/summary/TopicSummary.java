@@ -21,6 +21,8 @@ import java.util.SortedMap;
  *     or is still counting
  * @param senders the producers of the last hour, the latest first; up to 50 of each broker group
  * @param problems a sentence for each broker group that has not responded
+ * @param repeats the sends that were not stored because they repeated a message. Each master counts
+ *     them since its node started
  */
 public record TopicSummary(
         long bytes,
@@ -30,8 +32,8 @@ public record TopicSummary(
         List<Refusal> refusals,
         List<Limit> limits,
         List<Sender> senders,
-        List<Text> problems) {
-
+        List<Text> problems,
+        long repeats) {
     /** Why a broker group refuses sends. */
     public enum Cause {
         QUOTA,
@@ -72,7 +74,8 @@ public record TopicSummary(
                         .toList(),
                 limits(tables),
                 senders(tables),
-                problems);
+                problems,
+                sum(tables, "repeats"));
     }
 
     private static Refusal refusal(String group, Map<String, String> table) {

@@ -22,6 +22,7 @@ public record JmsLoad(
         long deadLettered,
         long dropped,
         long evicted,
+        long repeats,
         double inPerSecond,
         double outPerSecond) {
 
@@ -30,7 +31,7 @@ public record JmsLoad(
 
     /** Returns the load before the destination's first message. */
     static JmsLoad empty(String type, String name) {
-        return new JmsLoad(type, name, JmsFigures.NONE, 0, 0, 0, 0, 0, 0, -1, -1);
+        return new JmsLoad(type, name, JmsFigures.NONE, 0, 0, 0, 0, 0, 0, 0, -1, -1);
     }
 
     /** Returns the name of a destination in alarms and charts, such as {@code queue ORDERS}. */
@@ -80,6 +81,7 @@ public record JmsLoad(
                 deadLettered + Math.max(0, now.deadLettered() - figures.deadLettered()),
                 dropped + Math.max(0, now.dropped() - figures.dropped()),
                 evicted + Math.max(0, now.evicted() - figures.evicted()),
+                repeats + Math.max(0, now.repeats() - figures.repeats()),
                 elapsedMs > 0 ? in * 1e3 / elapsedMs : -1,
                 elapsedMs > 0 ? out * 1e3 / elapsedMs : -1);
     }

@@ -44,6 +44,7 @@ final class JmsMetrics {
         values.set(Metric.JMS_DEAD_LETTERED_TOTAL, labels, (double) load.deadLettered());
         values.set(Metric.JMS_DROPPED_TOTAL, labels, (double) load.dropped());
         values.set(Metric.JMS_EVICTED_SUBSCRIPTIONS_TOTAL, labels, (double) load.evicted());
+        values.set(Metric.JMS_REPEATS_TOTAL, labels, (double) load.repeats());
         if (figures.oldestAgeMs() != JmsFigures.UNKNOWN_AGE) {
             values.set(Metric.JMS_OLDEST_MESSAGE_AGE_SECONDS, labels, figures.oldestAgeMs() / 1e3);
         }

@@ -13,6 +13,7 @@ public enum Metric {
     ALARMS("Active alarms.", "kind"),
     MESSAGES_IN_TOTAL("Messages acknowledged by this node.", "broker_group"),
     MESSAGES_OUT_TOTAL("Messages delivered by this node.", "broker_group"),
+    REPEATS_TOTAL("Sends to topics that this node acknowledged as repeats.", "broker_group"),
     SEND_LATENCY_SECONDS("Time from a send request to its acknowledgement.", "broker_group"),
     SEND_QUEUE_BYTES("Sends waiting to be written.", "broker_group"),
     DISK_USED_RATIO("Used share of the replica's file system.", "broker_group"),
@@ -67,6 +68,7 @@ public enum Metric {
     JMS_EXPIRED_TOTAL("Messages that expired."),
     JMS_DROPPED_TOTAL("Messages that slow or offline subscribers lost to a policy."),
     JMS_EVICTED_SUBSCRIPTIONS_TOTAL("Subscriptions that a policy disconnected or expired."),
+    JMS_REPEATS_TOTAL("Sends that the duplicate window dropped."),
     JMS_DEAD_LETTERED_TOTAL("Messages that left for a dead-letter queue."),
     JMS_DEAD_LETTER_MESSAGES("Messages in a dead-letter queue.");
 

@@ -983,6 +983,51 @@
   page: topics
   manual: tasks/jms-broker.md#rocketmq-interoperation
 
+- name: REPEAT_DIFFERS
+  severity: warning
+  scope: replica
+  owner: topic
+  revision: 2
+  condition: within the last hour, a topic's duplicate window dropped a message whose body differs from the original's
+  en:
+    title: Different messages have one key
+    remedy: Give each message its own deduplication key, and send the dropped ones again.
+  zh:
+    title: 不同的消息使用了同一个键
+    remedy: 请为每条消息使用各自的去重键，并重新发送被丢弃的消息。
+  page: topics/details?name={subject}
+  manual: tasks/duplicates.md#see-what-was-dropped
+
+- name: JMS_REPEAT_DIFFERS
+  severity: warning
+  scope: replica
+  owner: destination
+  revision: 2
+  condition: the same for a JMS destination
+  en:
+    title: Different JMS messages have one key
+    remedy: Give each message its own deduplication key, and send the dropped ones again.
+  zh:
+    title: 不同的 JMS 消息使用了同一个键
+    remedy: 请为每条消息使用各自的去重键，并重新发送被丢弃的消息。
+  page: jms
+  manual: tasks/duplicates.md#see-what-was-dropped
+
+- name: FILTER_CHANGED
+  severity: info
+  scope: replica
+  owner: reader
+  revision: 2
+  condition: within the last hour, a consumer group's HTTP, gRPC or POP request had another filter than the one before
+  en:
+    title: Consumer group changed its filter
+    remedy: If that was a mistake, correct the filter, and reset the group to the time in the message.
+  zh:
+    title: 消费组更改了过滤条件
+    remedy: 若属误操作，请更正过滤条件，并将消费组重置到消息中给出的时间。
+  page: groups/details?name={subject}
+  manual: tasks/http.md#filters
+
 - name: PROPERTY_IGNORED
   severity: info
   scope: replica

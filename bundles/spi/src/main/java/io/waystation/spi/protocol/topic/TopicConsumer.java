@@ -27,6 +27,29 @@ public interface TopicConsumer {
     CompletionStage<List<TopicDelivery>> receive(ReceiveRequest request);
 
     /**
+     * Like {@link #receive(ReceiveRequest)}, but also reports what the filter has skipped.
+     *
+     * @param start where the group starts if it has never read the topic
+     */
+    default CompletionStage<Received> receive(ReceiveRequest request, GroupStart start) {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException());
+    }
+
+    /** Returns the group's backlog in a topic, including the messages that wait for a retry. */
+    default CompletionStage<Backlog> backlog(String topic, long timeoutMs) {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException());
+    }
+
+    /**
+     * Settles several deliveries, and returns for each whether it was still open. Idempotent. A
+     * malformed receipt fails the call with {@code INVALID} before anything is settled.
+     */
+    default CompletionStage<List<Boolean>> acknowledgeAll(
+            String topic, List<String> receipts, long timeoutMs) {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException());
+    }
+
+    /**
      * Reports that the client is running, so that it keeps the {@linkplain ReceiveRequest#RENEWED
      * renewed} messages of a topic that it received on other connections, also at other nodes. Call
      * it at least every 30 seconds. Completes within about a second, even if a master is

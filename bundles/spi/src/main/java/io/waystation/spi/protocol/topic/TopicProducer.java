@@ -13,6 +13,22 @@ public interface TopicProducer {
     int bodyBytesMax();
 
     /**
+     * Returns whether this node knows that a topic stores the sends with one deduplication key
+     * once.
+     */
+    default boolean hasDuplicateWindow(String topic) {
+        return false;
+    }
+
+    /**
+     * Checks a message without sending it, so that a plugin can refuse a batch as a whole. It
+     * applies slightly stricter limits than {@link #send}, and checks no permission.
+     *
+     * @throws io.waystation.spi.protocol.ProtocolException {@code INVALID} or {@code TOO_LARGE}
+     */
+    default void check(TopicMessage message) {}
+
+    /**
      * Stores a message in a queue that the node chooses. Concurrent sends may be stored in any
      * order. A send whose master fails is repeated, and can then be stored twice.
      */

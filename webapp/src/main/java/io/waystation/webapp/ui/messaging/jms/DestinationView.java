@@ -1,6 +1,7 @@
 package io.waystation.webapp.ui.messaging.jms;
 
 import com.vaadin.flow.component.button.Button;
+import com.vaadin.flow.component.html.Div;
 import com.vaadin.flow.component.html.Span;
 
 import io.waystation.management.Action;
@@ -55,6 +56,7 @@ public abstract class DestinationView extends DetailView<DestinationView.Data> {
     private final Span full = new Span(getTranslation("jms.full"));
     private final Span summary = new Span();
     private final Span losses = new Span();
+    private final Div repeats = new Div();
     private final Span omitted = new Span();
     private final Charts charts =
             new Charts(Measure.JMS_DEPTH, Measure.JMS_AGE, Measure.JMS_IN, Measure.JMS_OUT);
@@ -83,6 +85,7 @@ public abstract class DestinationView extends DetailView<DestinationView.Data> {
         summary.setId("summary");
         summary.addClassName("label");
         losses.setId("losses");
+        repeats.setId("repeats");
         omitted.addClassName("label");
         settings.grid.setAllRowsVisible(true);
         add(
@@ -91,6 +94,7 @@ public abstract class DestinationView extends DetailView<DestinationView.Data> {
                 figures,
                 summary,
                 losses,
+                repeats,
                 charts,
                 new Panel(getTranslation("topics.senders"), producers.grid),
                 new Panel(getTranslation("jms.consumers"), consumers.grid, omitted));
@@ -195,6 +199,8 @@ public abstract class DestinationView extends DetailView<DestinationView.Data> {
                         Formats.orNone(destination.rocketmqTopic())));
         losses.setText(getTranslation("jms.losses", destination.dropped(), destination.evicted()));
         losses.setVisible(destination.dropped() > 0 || destination.evicted() > 0);
+        repeats.setText(getTranslation("jms.repeats", destination.repeats()));
+        repeats.setVisible(destination.repeats() > 0);
         charts.showExactly(data.charts, destination.subject());
         List<JmsConsumer> listed = data.consumers.consumers();
         producers.grid.show(producers.rows, data.consumers.producers());

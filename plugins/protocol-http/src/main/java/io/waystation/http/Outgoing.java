@@ -1,0 +1,80 @@
+package io.waystation.http;
+
+import io.waystation.spi.protocol.topic.TopicMessage;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.UUID;
+
+/**
+ * A message as a request describes it.
+ *
+ * @param properties the user properties, including those that {@link #putIfSet} adds
+ */
+record Outgoing(
+        ByteBuffer body,
+        String tag,
+        List<String> keys,
+        String orderingKey,
+        long delaySeconds,
+        Map<String, String> properties) {
+    static final long DELAY_SECONDS_MAX = Integer.MAX_VALUE;
+    static final String DEDUPLICATION_KEY = "DEDUPLICATION_KEY";
+    static final String CONTENT_TYPE = "CONTENT_TYPE";
+    static final String CONTENT_ENCODING = "CONTENT_ENCODING";
+
+    Outgoing {
+        if (keys.stream().anyMatch(key -> key.isEmpty() || key.contains(" "))) {
+            throw Request.invalid("a key must not be empty or contain spaces");
+        }
+    }
+
+    static void putIfSet(Map<String, String> properties, String name, String value) {
+        if (!value.isEmpty()) {
+            properties.put(name, value);
+        }
+    }
+
+    TopicMessage toMessage(String topic, boolean hasDuplicateWindow) {
+        long nowMs = System.currentTimeMillis();
+        return new TopicMessage(
+                topic,
+                id(topic, hasDuplicateWindow && delaySeconds == 0)
+                        .toString()
+                        .replace("-", "")
+                        .toUpperCase(Locale.ROOT),
+                body,
+                TopicMessage.Compression.NONE,
+                tag,
+                keys,
+                orderingKey,
+                delaySeconds == 0 ? 0 : nowMs + delaySeconds * Operations.MS_PER_S,
+                nowMs,
+                "",
+                properties);
+    }
+
+    /**
+     * A repeat that a window drops needs the id of its original. Where nothing is dropped, only
+     * true repeats may share an id, because consumers recognize duplicates by it.
+     */
+    private UUID id(String topic, boolean isStoredOnce) {
+        String key = properties.getOrDefault(DEDUPLICATION_KEY, "");
+        if (key.isEmpty()) {
+            return UUID.randomUUID();
+        }
+        byte[] name = (topic + " " + key).getBytes(StandardCharsets.UTF_8);
+        if (isStoredOnce) {
+            return UUID.nameUUIDFromBytes(name);
+        }
+        return UUID.nameUUIDFromBytes(
+                ByteBuffer.allocate(Integer.BYTES + name.length + body.remaining())
+                        .putInt(name.length)
+                        .put(name)
+                        .put(body.duplicate())
+                        .array());
+    }
+}

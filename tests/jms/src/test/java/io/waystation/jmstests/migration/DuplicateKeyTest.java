@@ -1,0 +1,54 @@
+package io.waystation.jmstests.migration;
+
+import io.waystation.jmstests.Peer;
+import io.waystation.wire.jms.JmsSetting;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import javax.jms.Message;
+import javax.jms.MessageConsumer;
+import javax.jms.MessageProducer;
+import javax.jms.Queue;
+import javax.jms.Session;
+
+/** Tests applications that send a received message back to a queue with a duplicate window. */
+class DuplicateKeyTest extends MigrationFixture {
+    @BeforeEach
+    void setWindow() {
+        peerDiffers(Peer.ARTEMIS, "drops the message");
+        configure(JmsSetting.DUPLICATE_WINDOW_MS, 600_000L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            ints = {
+                Session.SESSION_TRANSACTED,
+                Session.AUTO_ACKNOWLEDGE,
+                Session.CLIENT_ACKNOWLEDGE
+            })
+    void aMessageThatIsSentBackWithADelayArrivesAgain(int mode) throws Exception {
+        Queue orders = session.createQueue(name + ".ORDERS");
+        Message order = session.createTextMessage("order");
+        order.setStringProperty("_AMQ_DUPL_ID", "4711");
+        session.createProducer(orders).send(order);
+
+        Session worker = connection.createSession(mode);
+        MessageConsumer consumer = worker.createConsumer(orders);
+        MessageProducer later = worker.createProducer(orders);
+        later.setDeliveryDelay(1);
+        for (int round = 0; round < 2; round++) {
+            Message received = next(consumer);
+            later.send(received);
+            received.acknowledge();
+            if (worker.getTransacted()) {
+                worker.commit();
+            }
+        }
+        next(consumer);
+
+        session.createProducer(orders).send(order);
+        expect(consumer);
+    }
+}

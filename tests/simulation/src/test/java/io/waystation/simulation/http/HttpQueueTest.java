@@ -1,0 +1,248 @@
+package io.waystation.simulation.http;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+import io.waystation.http.HttpProtocol;
+import io.waystation.simulation.gateway.Gateways;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** Tests batches, cancellations, backlogs and the routes that describe the service. */
+@Execution(ExecutionMode.CONCURRENT)
+final class HttpQueueTest {
+    private static final String VALID = "{'body':'valid'}";
+
+    private static Gateways node;
+    private static HttpCaller http;
+
+    @BeforeAll
+    static void start(@TempDir Path directory) throws Exception {
+        node = new Gateways(directory, 1, "http", HttpProtocol::new, Map.of());
+        http = new HttpCaller(node.port(0));
+        for (String topic : List.of("ordered", "refused", "settled", "delayed", "described")) {
+            node.createTopic(topic, 2);
+        }
+    }
+
+    @AfterAll
+    static void stop() {
+        node.close();
+    }
+
+    @Test
+    void aBatchKeepsTheOrderOfAnOrderingKeyAndAllAttributes() throws Exception {
+        List<String> numbers = IntStream.range(0, 31).mapToObj(Integer::toString).toList();
+        String entries =
+                numbers.stream()
+                        .map(each -> "{'orderingKey':'o','body':'" + each + "'},")
+                        .collect(Collectors.joining());
+        JsonNode sent =
+                http.post(
+                        "/topics/ordered/batch",
+                        batch(
+                                entries
+                                        + "{'orderingKey':'o','bodyBase64':'/w==','tag':'t','keys':['a','b'],'contentType':'image/png','properties':{'城市':'北京'}}"));
+
+        JsonNode received = http.post("/topics/ordered/groups/g/receive?max=32");
+        assertEquals(sent.findValuesAsText("id"), received.findValuesAsText("id"));
+        assertEquals(numbers, received.findValuesAsText("body"));
+        JsonNode last = received.at("/messages/31");
+        assertEquals(
+                "\"/w==\" \"t\" [\"a\",\"b\"] \"image/png\" \"北京\"",
+                List.of("/bodyBase64", "/tag", "/keys", "/contentType", "/properties/城市").stream()
+                        .map(field -> last.at(field).toString())
+                        .collect(Collectors.joining(" ")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{}",
+                "7",
+                "null",
+                "{'body':7}",
+                "{'body':'a','bodyBase64':'YQ=='}",
+                "{'bodyBase64':'?'}",
+                "{'body':'a','tags':'t'}",
+                "{'body':'a','keys':'k'}",
+                "{'body':'a','keys':['a b']}",
+                "{'body':'a','delaySeconds':-1}",
+                "{'body':'a','delaySeconds':1.5}",
+                "{'body':'a','delaySeconds':2000000000}",
+                "{'body':'a','properties':[]}",
+                "{'body':'a','properties':{'TAGS':'t'}}",
+                "{'body':'a','properties':{'n':1}}",
+                "{'body':'\\ud800'}",
+                "{'body':'a','tag':'LONG'}"
+            })
+    void oneBadMessageRefusesItsBatch(String bad) throws Exception {
+        HttpCaller.Result result =
+                http.call(
+                        "POST",
+                        "/topics/refused/batch",
+                        batch(VALID + "," + bad.replace("LONG", "x".repeat(32_700))));
+
+        assertEquals("400 INVALID", result.error());
+        assertTrue(
+                result.json().path("message").asText().startsWith("message 2: "), result::toString);
+        assertEquals(0, backlog("refused"));
+    }
+
+    @Test
+    void aMalformedBatchIsRefused() throws Exception {
+        for (String body :
+                List.of(
+                        "",
+                        "[]",
+                        "{",
+                        batch(""),
+                        batch(VALID) + "{}",
+                        batch("{'body':'a','body':'b'}"),
+                        batch((VALID + ",").repeat(32) + VALID),
+                        "[".repeat(100_000))) {
+            assertEquals("400 INVALID", http.call("POST", "/topics/refused/batch", body).error());
+        }
+        assertEquals(0, backlog("refused"));
+    }
+
+    @Test
+    void aBatchThatNoBrokerAcceptsFailsWithTheCause() throws Exception {
+        node.createTopic("closed", 1);
+        node.administrator().post("/topics/closed", Map.of("writable", false));
+        String ordered = "{'body':'a','orderingKey':'o'}";
+        HttpCaller.Result result =
+                http.call("POST", "/topics/closed/batch", batch(ordered + "," + ordered));
+
+        assertEquals("403 FORBIDDEN", result.error());
+        assertEquals(
+                List.of("FORBIDDEN", "UNAVAILABLE"),
+                result.json().path("messages").findValuesAsText("code"));
+    }
+
+    @Test
+    void acknowledgingAllCanBeRepeatedAndEmptiesTheBacklog() throws Exception {
+        http.post("/topics/settled/batch", batch(VALID + "," + VALID + "," + VALID));
+        String group = "/topics/settled/groups/g/";
+        List<String> receipts =
+                new ArrayList<>(
+                        http.post(group + "receive?max=3&invisibleSeconds=3600")
+                                .findValuesAsText("receipt"));
+        http.post(group + "extend?invisibleSeconds=0&receipt=" + receipts.removeLast());
+        String all = group + "acknowledge-all?receipt=" + String.join("&receipt=", receipts);
+
+        assertEquals("400 INVALID", http.call("POST", all + "&receipt=x", "").error());
+        assertEquals("{\"acknowledged\":2,\"closed\":[]}", http.post(all).toString());
+        assertEquals(
+                HttpCaller.JSON.valueToTree(Map.of("acknowledged", 0, "closed", receipts)),
+                http.post(all));
+
+        String retry =
+                http.post(group + "receive?waitSeconds=60&invisibleSeconds=3600")
+                        .at("/messages/0/receipt")
+                        .asText();
+        assertEquals(1, backlog("settled"));
+        http.post(group + "acknowledge-all?receipt=" + retry);
+        assertEquals(0, backlog("settled"));
+    }
+
+    @Test
+    void aDelayedMessageIsCancelledByItsHandle() throws Exception {
+        JsonNode sent = http.post("/topics/delayed/messages?delaySeconds=3600", "cancelled");
+        http.post("/topics/delayed/messages?delaySeconds=3600", "kept");
+        String cancel = "/topics/delayed/cancel?handle=" + sent.path("handle").asText();
+
+        assertEquals(sent.path("id"), http.post(cancel).path("id"));
+        assertEquals(
+                1, node.administrator().get("/topics/delayed/scheduled").path("messages").asInt());
+        assertEquals("410 ALREADY_ENDED", http.call("POST", cancel, "").error());
+        assertEquals(
+                "400 INVALID", http.call("POST", "/topics/delayed/cancel?handle=x", "").error());
+        assertEquals(
+                "400 INVALID",
+                http.call("POST", cancel.replace("delayed", "described"), "").error());
+    }
+
+    /** Each route's error for an unknown parameter lists the parameters that it has. */
+    @Test
+    void theDescriptionHasTheParametersOfEachRoute() throws Exception {
+        JsonNode paths = http.get("/openapi.json").path("paths");
+        assertEquals(10, paths.size());
+        for (Map.Entry<String, JsonNode> route : paths.properties()) {
+            String path = route.getKey().replace("{topic}", "described").replace("{group}", "g");
+            if (!path.startsWith("/topics")) {
+                http.get(path);
+                continue;
+            }
+            String method = route.getValue().has("get") ? "GET" : "POST";
+            List<String> described = route.getValue().findValuesAsText("name");
+            String required =
+                    described.stream()
+                            .filter(Set.of("receipt", "handle")::contains)
+                            .map(name -> "&" + name + "=x")
+                            .collect(Collectors.joining());
+            String error =
+                    http.call(method, path + "?unknown=1" + required, "")
+                            .json()
+                            .path("message")
+                            .asText();
+            Set<String> accepted =
+                    new TreeSet<>(List.of(error.replaceAll(".* takes ", "").split(", | and ", -1)));
+            accepted.removeAll(Set.of("none", "property.NAME"));
+            assertEquals(new TreeSet<>(described), accepted, path);
+        }
+    }
+
+    @Test
+    @Tag("full")
+    @Tag("grpc")
+    void anOutageShowsInTheBacklogAndInTheHealth(@TempDir Path directory) throws Exception {
+        try (Gateways nodes = new Gateways(directory, 3, "http", HttpProtocol::new, Map.of())) {
+            nodes.awaitInSync();
+            nodes.createTopic("t", 1);
+            int master = nodes.master();
+            HttpCaller survivor = new HttpCaller(nodes.port((master + 1) % 3));
+            survivor.post("/topics/t/messages", "m");
+            assertEquals("UP", survivor.get("/health").path("status").asText());
+
+            nodes.kill((master + 2) % 3);
+            nodes.kill(master);
+            nodes.await(
+                    "the health check", () -> survivor.call("GET", "/health", "").status() == 503);
+            assertEquals(
+                    "[\"g1\"]",
+                    survivor.get("/topics/t/groups/g/backlog")
+                            .path("unknownBrokerGroups")
+                            .toString());
+        }
+    }
+
+    private static int backlog(String topic) throws Exception {
+        JsonNode backlog = http.get("/topics/" + topic + "/groups/g/backlog");
+        assertEquals("[]", backlog.path("unknownBrokerGroups").toString());
+        return backlog.path("messages").intValue();
+    }
+
+    private static String batch(String entries) {
+        return ("{'messages':[" + entries + "]}").replace('\'', '"');
+    }
+}
