@@ -182,7 +182,25 @@ final class JmsDestinationConsoleTest {
     }
 
     @Test
-    void dropsTheMessagesOfASlowSubscriber() {
+void showsWhatADuplicateWindowHasDropped() {
+    browser.go("/jms");
+    browser.click("#policies-tab");
+    browser.click("#jms-create-policy");
+    browser.type("#pattern", "KEYED");
+    submit("#duplicateWindowMs", "600000");
+    browser.seeText("#policies", "KEYED");
+    try (JMSContext jms = factory.createContext()) {
+        for (String body : List.of("a", "b", "c")) {
+            jms.createProducer().setProperty("_AMQ_DUPL_ID", "k").send(jms.createQueue("KEYED"), body);
+        }
+    }
+    browser.go("/jms/queue?name=KEYED");
+    browser.seeText("#repeats", "2");
+    browser.seeText("#alarm-JMS_REPEAT_DIFFERS", "the key 'k'");
+    browser.picture("jms-repeats");
+}
+
+@Test void dropsTheMessagesOfASlowSubscriber() {
         browser.go("/jms");
         browser.click("#policies-tab");
         browser.click("#jms-create-policy");

@@ -1,5 +1,11 @@
 package io.waystation.console;
 
+import io.waystation.wire.message.Deduplication;
+
+import io.waystation.client.PopOptions;
+
+import io.waystation.client.PopConsumer;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -158,9 +164,31 @@ final class TopicOwnerConsoleTest {
     }
 
     @Test
-    @CarriesOut(
-            view = "Roles",
-            value = {"PUT_ROLE", "TEST_NOTIFICATION"})
+void aTeamSeesWhatItsWindowAndItsFiltersHaveDropped() {
+    node.run("topic", "create", "orders-keyed", "--queues", "1");
+    client.admin().changeTopic("orders-keyed", now -> now.with(Deduplication.WINDOW_ATTRIBUTE, "600"));
+    Producer shop = client.producer(ProducerOptions.group("shop"));
+    for (int i = 0; i < 50; i++) {
+        shop.send(Message.of("orders-keyed", "body " + i).withDeduplicationKey("<b>order-1</b>"));
+    }
+    for (String tag : List.of("paid", "piad")) {
+        try (PopConsumer consumer = client.popConsumer(PopOptions.group("orders-typist").subscribe("orders-keyed", tag))) {
+            assertEquals(List.of(), consumer.pop(1, 0));
+        }
+    }
+
+    signIn(true);
+    browser.go("/topics/details?name=orders-keyed");
+    browser.seeText("#repeat-count", "49");
+    browser.seeText("#alarm-REPEAT_DIFFERS", "the key '<b>order-1</b>'");
+    browser.picture("topic-repeats");
+    browser.go("/groups/details?name=orders-typist");
+    browser.seeText("#skipped", "1");
+    browser.seeText("#alarm-FILTER_CHANGED", "from 'paid' to 'piad'");
+    browser.picture("group-skipped");
+}
+
+@Test @CarriesOut( view = "Roles", value = {"PUT_ROLE", "TEST_NOTIFICATION"})
     void aTeamsWebHookGetsOnlyItsAlarmsAndTheirEndIsAnEvent() {
         signIn(false);
         browser.go("/roles");
