@@ -9,12 +9,25 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The manual in this bundle. Its files have their paths in the project. Thread-safe. */
 final class Manual {
+    /** The pages of earlier releases that are now sections of another page. */
+    private static final Map<String, String> MERGED =
+            Map.of(
+                    "rotation.md",
+                    "secrets.md#rotate-secrets",
+                    "trace.md",
+                    "troubleshooting.md#trace-a-message",
+                    "connections.md",
+                    "troubleshooting.md#client-connections",
+                    "outbound.md",
+                    "reverse-proxy.md#outbound-connections");
+
     private static final String ROOT = "/META-INF/manual";
 
     private Manual() {}
@@ -52,12 +65,16 @@ final class Manual {
                 .map(target -> target.normalize().toString());
     }
 
-    /** Finds a page whose path lacks its part of the manual, and returns its relative URL. */
+    /**
+     * Finds a page that was merged into another, or whose path lacks its part of the manual, and
+     * returns its relative URL.
+     */
     static Optional<String> relocate(String path) {
         int name = path.lastIndexOf('/') + 1;
-        return Stream.of("start/", "concepts/", "tasks/", "reference/")
-                .map(part -> part + path.substring(name))
-                .filter(url -> contains(path.substring(0, name) + url))
+        String page = MERGED.getOrDefault(path.substring(name), path.substring(name));
+        return Stream.of("", "start/", "concepts/", "tasks/", "reference/")
+                .map(part -> part + page)
+                .filter(url -> contains(path.substring(0, name) + url.split("#", 2)[0]))
                 .findFirst();
     }
 

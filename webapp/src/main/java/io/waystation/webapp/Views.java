@@ -124,7 +124,10 @@ final class Views {
             entry(
                     "menu.applications",
                     VaadinIcon.CONNECT,
-                    tab(ConnectionsView.class, "connections.title", "tasks/connections.md"),
+                    tab(
+                            ConnectionsView.class,
+                            "connections.title",
+                            "tasks/troubleshooting.md#client-connections"),
                     tab(OnboardingView.class, "onboarding.title", "start/applications.md"),
                     detail(WelcomeView.class, "start/applications.md"),
                     tab(
@@ -208,7 +211,10 @@ final class Views {
                     VaadinIcon.COG,
                     tab(SettingsView.class, "menu.general", "tasks/settings.md")
                             .needs(Role.ADMINISTRATOR),
-                    tab(OutboundView.class, "outbound.title", "tasks/outbound.md")
+                    tab(
+                                    OutboundView.class,
+                                    "outbound.title",
+                                    "tasks/reverse-proxy.md#outbound-connections")
                             .needs(Role.ADMINISTRATOR),
                     tab(
                             EffectiveSettingsView.class,

@@ -65,6 +65,12 @@ final class ManualTest {
         assertEquals(Optional.of("tasks/settings.md"), Manual.relocate("/docs/settings.md"));
         assertEquals(Optional.of("reference/limits.md"), Manual.relocate("/docs/limits.md"));
         assertEquals(Optional.of("concepts/overview.md"), Manual.relocate("/docs/zh/overview.md"));
+        assertEquals(
+                Optional.of("secrets.md#rotate-secrets"),
+                Manual.relocate("/docs/tasks/rotation.md"));
+        assertEquals(
+                Optional.of("tasks/secrets.md#rotate-secrets"),
+                Manual.relocate("/docs/rotation.md"));
         for (String path : List.of("", "/", "/docs/missing.md", "/docs/../docs/tls.md")) {
             assertEquals(Optional.empty(), Manual.relocate(path));
         }
@@ -87,7 +93,7 @@ final class ManualTest {
                     "docs/tasks/retention.md?zh=alarms",
                     302,
                     "Location: ../zh/tasks/retention.md#%E5%91%8A%E8%AD%A6");
-            assertResponse(http, "docs/tasks/trace.md?zh=", 200, "text/html");
+            assertResponse(http, "docs/tasks/undelete.md?zh=", 200, "text/html");
             assertResponse(http, "docs/images/cluster.svg", 200, "image/svg+xml");
             assertResponse(http, "docs/missing.md", 404, "no such page");
             assertResponse(http, "search?q=%E4%BB%B2%E8%A3%81", 200, "zh/concepts/layouts.md#");

@@ -1491,7 +1491,7 @@
     remedy: 请启动缺失的节点，或重新轮换集群密钥并排除它们。
   page: secrets
   command: waystation secrets rotate-cluster-secret
-  manual: tasks/rotation.md#interruptions
+  manual: tasks/secrets.md#interruptions
 
 - name: SECRETS_DISCARDED
   severity: warning
