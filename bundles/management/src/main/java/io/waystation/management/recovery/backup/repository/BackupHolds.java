@@ -8,6 +8,7 @@ import org.slf4j.LoggerFactory;
 import java.io.Closeable;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -37,6 +38,8 @@ public final class BackupHolds implements Closeable {
 
     private record Location(ObjectStore store, String key) {}
 
+    private final InstantSource clock;
+    private final Duration renewalInterval;
     private final String reader = UUID.randomUUID().toString();
     private final CountDownLatch closed = new CountDownLatch(1);
     private final Set<Location> backups = new HashSet<>();
@@ -46,6 +49,12 @@ public final class BackupHolds implements Closeable {
 
     /** Holds the given node backups. The launcher loads this class by name. */
     public BackupHolds(List<Path> nodeBackups) {
+        this(nodeBackups, InstantSource.system(), RENEWAL_INTERVAL);
+    }
+
+    BackupHolds(List<Path> nodeBackups, InstantSource clock, Duration renewalInterval) {
+        this.clock = clock;
+        this.renewalInterval = renewalInterval;
         nodeBackups.forEach(this::add);
     }
 
@@ -84,7 +93,7 @@ public final class BackupHolds implements Closeable {
 
     private void renewUntilClosed() {
         try {
-            while (!closed.await(RENEWAL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
+            while (!closed.await(renewalInterval.toMillis(), TimeUnit.MILLISECONDS)) {
                 renew();
             }
         } catch (InterruptedException e) {
@@ -95,11 +104,11 @@ public final class BackupHolds implements Closeable {
     /** Earlier objects stay until they expire, because a listing could miss a replaced one. */
     private synchronized void renew() {
         backups.forEach(this::write);
-        deleteUpTo(System.currentTimeMillis());
+        deleteUpTo(clock.millis());
     }
 
     private void write(Location backup) {
-        long expiryMs = System.currentTimeMillis() + LIFETIME.toMillis();
+        long expiryMs = clock.millis() + LIFETIME.toMillis();
         String key = backup.key + ".reader." + expiryMs + "." + reader;
         try {
             backup.store.put(key, new byte[0]);
