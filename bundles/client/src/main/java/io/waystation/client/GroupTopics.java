@@ -94,7 +94,24 @@ public final class GroupTopics {
 
     /** Deletes a topic with its messages. */
     public void delete(String topic) {
-        admin.update(master, Admin.request(RequestCode.DELETE_TOPIC_IN_BROKER).add("topic", topic));
+        try {
+            admin.update(
+                    master, Admin.request(RequestCode.DELETE_TOPIC_IN_BROKER).add("topic", topic));
+        } catch (WaystationException e) {
+            // The client closes its connection to a broker that has left all its routes, and the
+            // new route can overtake the response. A repetition could delete a recreated topic.
+            if (!e.mayHaveHappened() || !isConfirmedAbsent(topic)) {
+                throw e;
+            }
+        }
+    }
+
+    private boolean isConfirmedAbsent(String topic) {
+        try {
+            return !find(topic).isPresent();
+        } catch (WaystationException e) {
+            return false;
+        }
     }
 
     /**
