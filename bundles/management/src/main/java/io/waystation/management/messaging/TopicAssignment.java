@@ -2,7 +2,6 @@ package io.waystation.management.messaging;
 
 import io.waystation.client.Admin;
 import io.waystation.client.GroupTopics;
-import io.waystation.client.Puller;
 import io.waystation.client.WaystationException;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
@@ -11,11 +10,9 @@ import io.waystation.management.Resource;
 import io.waystation.management.core.connect.Cluster;
 import io.waystation.management.messaging.TopicMove.Kind;
 import io.waystation.wire.ResponseCode;
-import io.waystation.wire.body.MessageQueue;
 import io.waystation.wire.body.QueueData;
 import io.waystation.wire.body.TopicConfig;
 
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -250,36 +247,10 @@ final class TopicAssignment {
         topics.put(permitted(settings, settings.perm() & ~QueueData.PERM_WRITE));
         String left = describeUnconsumed(move);
         if (left.isEmpty()) {
-            keepReaders(move.topic(), move.group());
+            new ReaderHandover(cluster, move.group(), desired).keepReaders(move.topic());
             topics.delete(move.topic());
         }
         return move.withObstacle(left);
-    }
-
-    /**
-     * Gives offsets in the remaining groups to a consumer group that has some only in the one that
-     * the topic leaves. The brokers do that too, but only once a reader is a minute old.
-     */
-    private void keepReaders(String topic, String leaving) {
-        for (String consumer : admin.consumerGroups(topic)) {
-            Set<String> hosts =
-                    admin.progress(consumer).keySet().stream()
-                            .filter(queue -> queue.topic().equals(topic))
-                            .map(MessageQueue::brokerName)
-                            .collect(Collectors.toSet());
-            if (hosts.contains(leaving) && Collections.disjoint(hosts, desired)) {
-                startAtFirst(consumer, topic);
-            }
-        }
-    }
-
-    private void startAtFirst(String consumer, String topic) {
-        Puller puller = cluster.client().puller(consumer);
-        for (MessageQueue queue : puller.queues(topic)) {
-            if (desired.contains(queue.brokerName())) {
-                puller.commit(queue, puller.minOffset(queue));
-            }
-        }
     }
 
     private static TopicConfig permitted(TopicConfig settings, int permissions) {

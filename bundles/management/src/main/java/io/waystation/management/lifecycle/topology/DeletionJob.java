@@ -58,6 +58,7 @@ record DeletionJob(ClusterTopology topology, Function<Operation, GroupLifecycle>
         if (waitingFor.isPresent()) {
             return Status.running(waitingFor.get());
         }
+        deletion.keepReaders();
         execution.confirm();
         access.context()
                 .change(

@@ -1,6 +1,5 @@
 package io.waystation.management.lifecycle.topology;
 
-import io.waystation.client.Admin;
 import io.waystation.client.WaystationException;
 import io.waystation.controller.ControllerState;
 import io.waystation.controller.TopologyChange;
@@ -8,11 +7,13 @@ import io.waystation.controller.TopologyRules;
 import io.waystation.management.ClientErrors;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.core.connect.Cluster;
 import io.waystation.management.core.connect.Topic;
 import io.waystation.management.core.operation.OperationRunner;
 import io.waystation.management.core.operation.OperationType;
 import io.waystation.management.lifecycle.topology.TopologyPlan.Kind;
 import io.waystation.management.lifecycle.topology.TopologyPlan.Step;
+import io.waystation.management.messaging.ReaderHandover;
 import io.waystation.management.messaging.Topics;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.text.Text;
@@ -39,7 +40,7 @@ import java.util.stream.Collectors;
  * @param force whether unconsumed messages may be discarded
  */
 record GroupDeletion(
-        TopologyAccess access, Admin admin, Topics topics, String name, boolean force) {
+        TopologyAccess access, Cluster cluster, Topics topics, String name, boolean force) {
 
     /**
      * The backlog is counted twice. During a count, a consumer can send a message back for retry,
@@ -59,7 +60,7 @@ record GroupDeletion(
         TopologyRules.refusal(state, new TopologyChange.SetDraining(group, true))
                 .ifPresent(obstacles::add);
         try {
-            if (admin.topicsOf(name).drainStatus().hasJmsData()) {
+            if (cluster.admin().topicsOf(name).drainStatus().hasJmsData()) {
                 obstacles.add(
                         Text.of(
                                 "BROKER_GROUP_HAS_JMS",
@@ -86,19 +87,23 @@ record GroupDeletion(
         return new TopologyPlan(steps, obstacles);
     }
 
+    private Set<String> remainingGroups(Topology topology) {
+        return topology.groups().values().stream()
+                .filter(group -> !group.isDraining())
+                .map(group -> group.name().value())
+                .filter(group -> !group.equals(name))
+                .collect(Collectors.toSet());
+    }
+
     private void inspectTopics(Topology topology, List<Step> steps, List<Text> obstacles) {
-        Set<String> others =
-                topology.groups().values().stream()
-                        .filter(group -> !group.isDraining())
-                        .map(group -> group.name().value())
-                        .filter(group -> !group.equals(name))
-                        .collect(Collectors.toSet());
+        Set<String> others = remainingGroups(topology);
         Set<String> exclusive =
                 topics.list(false).stream()
                         .map(Topic::name)
                         .collect(Collectors.toCollection(HashSet::new));
-        others.forEach(group -> exclusive.removeAll(admin.topicsOf(group).all().keySet()));
-        for (String topic : new TreeSet<>(admin.topicsOf(name).all().keySet())) {
+        others.forEach(
+                group -> exclusive.removeAll(cluster.admin().topicsOf(group).all().keySet()));
+        for (String topic : new TreeSet<>(cluster.admin().topicsOf(name).all().keySet())) {
             if (exclusive.contains(topic) && force) {
                 steps.add(Kind.DELETE_TOPIC.with(topic));
             } else if (exclusive.contains(topic)) {
@@ -150,7 +155,7 @@ record GroupDeletion(
 
     /** Returns why the draining group cannot be deleted yet, or empty if it can. */
     Optional<Text> waitingFor() {
-        if (!admin.topicsOf(name).drainStatus().isDraining()) {
+        if (!cluster.admin().topicsOf(name).drainStatus().isDraining()) {
             return Optional.of(
                     Text.of(
                             "DELETION_AWAITS_DRAIN",
@@ -173,12 +178,21 @@ record GroupDeletion(
         return Optional.empty();
     }
 
+    /** Keeps the consumer groups that have offsets only here as readers of their topics. */
+    void keepReaders() {
+        ReaderHandover handover =
+                new ReaderHandover(cluster, name, remainingGroups(access.state().topology()));
+        cluster.admin().topicsOf(name).all().keySet().stream()
+                .filter(Topic::isUserTopic)
+                .forEach(handover::keepReaders);
+    }
+
     private TopologyPlan complete(TopologyPlan first) {
         TopologyPlan planned = first;
         GroupName group = new GroupName(name);
         if (texts(planned, Kind.UNCHECKED).isEmpty()) {
             TopologyAccess.await(
-                    () -> admin.topicsOf(name).drainStatus().isDraining(),
+                    () -> cluster.admin().topicsOf(name).drainStatus().isDraining(),
                     Text.of(
                             "DRAIN_UNCONFIRMED",
                             "Broker group {0} is marked as draining, but has not confirmed it; try"
@@ -187,6 +201,9 @@ record GroupDeletion(
             for (int pass = 0; pass < COUNTS; pass++) {
                 planned = recount(group);
             }
+        }
+        if (texts(planned, Kind.UNCHECKED).isEmpty()) {
+            keepReaders();
         }
         access.submit(new TopologyChange.DeleteGroup(group));
         return planned;

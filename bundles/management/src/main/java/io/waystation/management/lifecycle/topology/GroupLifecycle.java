@@ -209,6 +209,6 @@ public final class GroupLifecycle {
     }
 
     GroupDeletion deletion(String name, boolean force) {
-        return new GroupDeletion(access, cluster.admin(), topics, name, force);
+        return new GroupDeletion(access, cluster, topics, name, force);
     }
 }
