@@ -42,14 +42,21 @@ final class TopicAdmin {
         this.core = core;
     }
 
+    /**
+     * Changes the first broker group last. Lists show its settings, so a change that has failed
+     * halfway does not seem to be done, and a tool that compares settings repeats it.
+     */
     List<TopicConfig> change(String topic, UnaryOperator<TopicConfig> change) {
         Map<String, TopicConfig> current =
                 hosts(admin.brokerGroups().awaitAll(group -> find(topic, group)).complete());
-        return store(
-                current.keySet(),
-                current,
-                group -> change.apply(Objects.requireNonNull(current.get(group))),
-                false);
+        List<TopicConfig> stored =
+                store(
+                        new TreeSet<>(current.keySet()).descendingSet(),
+                        current,
+                        group -> change.apply(Objects.requireNonNull(current.get(group))),
+                        false);
+        Collections.reverse(stored);
+        return stored;
     }
 
     List<TopicConfig> createOrChange(

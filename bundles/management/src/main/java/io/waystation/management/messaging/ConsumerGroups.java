@@ -252,7 +252,7 @@ public final class ConsumerGroups {
     }
 
     /** Applies an edit to each broker group's own settings of a consumer group. */
-    void change(ConsumerGroup seen, UnaryOperator<DeliverySettings> edit) {
+    public void change(ConsumerGroup seen, UnaryOperator<DeliverySettings> edit) {
         DeliverySettings before = DeliverySettings.of(seen);
         context.on(Resource.group(seen.name()))
                 .change(

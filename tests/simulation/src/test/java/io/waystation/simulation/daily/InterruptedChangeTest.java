@@ -1,14 +1,16 @@
 package io.waystation.simulation.daily;
 
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
 
 import io.waystation.client.Admin;
 import io.waystation.client.ClientOptions;
 import io.waystation.client.Waystation;
 import io.waystation.simulation.embedded.EmbeddedCluster;
-import io.waystation.simulation.embedded.EmbeddedNode;
 import io.waystation.simulation.embedded.NodeApi;
 
 import org.junit.jupiter.api.AfterEach;
@@ -17,12 +19,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Tests changes of a topic in two broker groups while the second one is in trouble. */
+/** Tests changes of a topic in several broker groups while the second one is in trouble. */
 @Tag("full")
 @Tag("cluster")
 final class InterruptedChangeTest {
@@ -60,18 +63,17 @@ final class InterruptedChangeTest {
     @Test
     void aChangeThatFailsHalfwaySaysSoAndIsCompletedByARepeat() throws Exception {
         createSecondGroup(cluster.ids().subList(1, 3));
-        EmbeddedNode slave = cluster.nodes.getLast();
-        slave.kill();
-        cluster.await(
-                "g2 to refuse writes",
-                () -> api.get("/broker-groups/g2").get("inSync").size() == 1);
+        api.post("/broker-groups/g3/create", Map.of("members", cluster.ids().subList(0, 2)));
+        cluster.await("three masters", () -> client.admin().cluster().masters().size() == 3);
+        api.post("/topics/orders/spread", Map.of("groups", "g1,g2,g3"));
+        stopWritesInSecondGroup();
 
         Map<String, Integer> drain = Map.of("writeQueues", 0);
         String error =
                 assertThrows(NodeApi.Refused.class, () -> api.post("/topics/orders", drain))
                         .getMessage();
-        assertTrue(error.contains("done in g1, but has failed in broker group g2"), error);
-        assertEquals(List.of(0, 8), writeQueues());
+        assertTrue(error.contains("done in g3, but has failed in broker group g2"), error);
+        assertEquals(List.of(8, 8), writeQueues());
         Map<String, String> topic = Map.of("name", "refunds", "groups", "g1,g2");
         Map<String, String> group = Map.of("name", "billing");
         assertThrows(NodeApi.Refused.class, () -> api.post("/topics", topic));
@@ -88,6 +90,50 @@ final class InterruptedChangeTest {
         assertTrue(client.admin().topicsOf("g2").find("refunds").isPresent());
         assertThrows(NodeApi.Refused.class, () -> api.post("/topics", topic));
         assertThrows(NodeApi.Refused.class, () -> api.post("/groups", group));
+    }
+
+    @Test
+    void aDefinitionsFileThatFailsHalfwayIsCompletedByARepeat() throws Exception {
+        createSecondGroup(cluster.ids().subList(1, 3));
+        api.post("/groups", Map.of("name", "billing"));
+        stopWritesInSecondGroup();
+        List<String> files =
+                List.of(
+                        "topics: [{name: orders, writeQueues: 0}]",
+                        "groups: [{name: billing, retriesMax: 3}]",
+                        "groups: [{name: audit, retriesMax: 5}]");
+        files.forEach(file -> assertThrows(NodeApi.Refused.class, () -> apply(file)));
+
+        cluster.start(2);
+        awaitInSync(2);
+        files.forEach(this::apply);
+
+        assertAll(
+                () -> assertEquals(List.of(0, 0), writeQueues()),
+                () -> assertEquals(List.of(3, 3), retries("billing")),
+                () -> assertEquals(List.of(5, 5), retries("audit")));
+        files.forEach(file -> assertEquals(0, apply(file).size(), file));
+    }
+
+    private JsonNode apply(String file) {
+        return api.upload("/definitions", file.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private List<Integer> retries(String name) {
+        Admin admin = client.admin();
+        return Stream.of("g1", "g2")
+                .map(
+                        group ->
+                                admin.topicsOf(group)
+                                        .consumerGroup(name)
+                                        .orElseThrow()
+                                        .retryMaxTimes())
+                .toList();
+    }
+
+    private void stopWritesInSecondGroup() throws Exception {
+        cluster.nodes.getLast().kill();
+        awaitInSync(1);
     }
 
     private void createSecondGroup(List<String> members) throws Exception {

@@ -219,6 +219,16 @@ final class KeptSettingsTest {
         assertEquals(List.of("3 ordered [1000, 5000]", "3 paused []"), group("shipping"));
     }
 
+    @Test
+    void theDefinitionsFileChangesOnlyTheFieldsOfAConsumerGroupThatItNames() {
+        putDifferingGroup("listed");
+        String file = "groups: [{name: listed, retriesMax: 4}]";
+
+        cluster.admin().upload("/definitions", file.getBytes(StandardCharsets.UTF_8));
+
+        assertEquals(List.of("4 ordered [1000, 5000]", "4 paused []"), group("listed"));
+    }
+
     private static void run(String... command) throws IOException {
         String unused = cluster.nodes.getFirst().execute(command);
     }

@@ -222,7 +222,7 @@ public final class Definitions {
         Map<String, Supplier<Section>> sections = new LinkedHashMap<>();
         sections.put("topics", () -> new TopicSection(owners.topics(), links));
         sections.put("topicPolicies", () -> new TopicPolicySection(owners.retention()));
-        sections.put("groups", () -> new GroupSection(owners.groups()));
+        sections.put("groups", () -> new GroupSection(owners.groups(), cluster));
         sections.put(
                 "jmsPolicies", () -> new PolicySection(owners.jmsPolicies(), jms, isJmsInUse()));
         sections.put(

@@ -1,13 +1,16 @@
 package io.waystation.management.messaging.definitions;
 
+import io.waystation.client.Settings;
 import io.waystation.management.Rejection;
 import io.waystation.management.core.connect.Cluster;
 import io.waystation.management.core.connect.ConsumerGroup;
 import io.waystation.management.messaging.ConsumerGroups;
 import io.waystation.management.messaging.DeliverySettings;
 import io.waystation.spi.text.Text;
+import io.waystation.wire.body.SubscriptionGroupConfig;
 import io.waystation.wire.message.Names;
 
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -19,8 +22,16 @@ final class GroupSection implements Section {
     private final ConsumerGroups groups;
     private final Map<String, ConsumerGroup> existing = new TreeMap<>();
 
-    GroupSection(ConsumerGroups groups) {
+    /** The consumer groups of each broker group. They differ after a change that failed halfway. */
+    private final List<Map<String, SubscriptionGroupConfig>> stored;
+
+    GroupSection(ConsumerGroups groups, Cluster cluster) {
         this.groups = groups;
+        Settings<SubscriptionGroupConfig> all = cluster.completeAdmin().groups(Settings.unknown());
+        stored =
+                cluster.brokerGroups().requireAll().values().stream()
+                        .map(host -> all.at(host.master()))
+                        .toList();
         groups.list().forEach(group -> existing.put(group.name(), group));
     }
 
@@ -53,25 +64,41 @@ final class GroupSection implements Section {
             throw Rejection.ALREADY_EXISTS.exception(name);
         }
         ConsumerGroup seen = existing.get(name);
-        DeliverySettings base = seen == null ? DeliverySettings.DEFAULT : DeliverySettings.of(seen);
+        if (seen == null) {
+            DeliverySettings desired = read(entry, DeliverySettings.DEFAULT);
+            return new Step(
+                    name, null, settings(desired), Text.EMPTY, () -> groups.create(name, desired));
+        }
+        DeliverySettings base =
+                inEachBrokerGroup(name)
+                        .filter(own -> !own.equals(read(entry, own)))
+                        .findFirst()
+                        .orElse(DeliverySettings.of(seen));
+        return new Step(
+                name,
+                settings(base),
+                settings(read(entry, base)),
+                Text.EMPTY,
+                () -> groups.change(seen, own -> read(entry, own)));
+    }
+
+    /** A broker group that lacks a consumer group would create it with the default settings. */
+    private Stream<DeliverySettings> inEachBrokerGroup(String name) {
+        return stored.stream()
+                .map(table -> table.get(name))
+                .map(
+                        own ->
+                                own == null
+                                        ? DeliverySettings.DEFAULT
+                                        : DeliverySettings.of(ConsumerGroup.of(own)));
+    }
+
+    private static DeliverySettings read(Fields entry, DeliverySettings base) {
         DeliverySettings written =
                 new DeliverySettings(
                         entry.number("retriesMax", 0, Integer.MAX_VALUE, base.retriesMax()),
                         entry.flag("ordered", base.ordered()),
                         entry.text(RETRY_DELAYS, base.retryDelays()));
-        DeliverySettings desired = entry.at(RETRY_DELAYS, written::normalized);
-        return seen == null
-                ? new Step(
-                        name,
-                        null,
-                        settings(desired),
-                        Text.EMPTY,
-                        () -> groups.create(name, desired))
-                : new Step(
-                        name,
-                        settings(base),
-                        settings(desired),
-                        Text.EMPTY,
-                        () -> groups.change(seen, desired));
+        return entry.at(RETRY_DELAYS, written::normalized);
     }
 }
