@@ -62,6 +62,21 @@ final class ReaderStartTest {
     }
 
     @Test
+    void aNewReaderThatChoosesTheEndSkipsOnlyWhatPrecededIt() throws Exception {
+        assertCode(ResponseCode.QUERY_NOT_FOUND, client.call(query()));
+        commitInFirstQueue();
+        sendToBoth();
+        assertCode(ResponseCode.QUERY_NOT_FOUND, client.call(query()));
+
+        RemotingCommand response = client.call(BrokerFixture.pull("g", "T", 1, 3));
+
+        assertCode(ResponseCode.PULL_RETRY_IMMEDIATELY, response);
+        assertEquals(2, response.requiredLong("nextBeginOffset"));
+        commitInFirstQueue();
+        assertEquals(2, startOfSecondQueue());
+    }
+
+    @Test
     void aResetThatIsNotForcedSkipsNothingInAQueueWithoutAnOffset() throws Exception {
         commitInFirstQueue();
         RemotingCommand reset =

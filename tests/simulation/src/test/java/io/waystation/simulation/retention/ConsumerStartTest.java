@@ -15,6 +15,8 @@ import io.waystation.client.Waystation;
 import io.waystation.http.HttpProtocol;
 import io.waystation.simulation.cluster.RawClient;
 import io.waystation.simulation.gateway.Gateways;
+import io.waystation.wire.RemotingCommand;
+import io.waystation.wire.RequestCode;
 import io.waystation.wire.ResponseCode;
 import io.waystation.wire.body.MessageQueue;
 
@@ -82,6 +84,28 @@ final class ConsumerStartTest {
     }
 
     @Test
+    void aConsumerThatRestartsInItsGroupsFirstMinute() throws Exception {
+        String name = "restarted";
+        node.createTopic(name, QUEUES);
+        purgeFirstMessages(name);
+        send(name, QUEUES);
+        try (RawClient raw = new RawClient("127.0.0.1:" + node.brokerPort(0), 20_000)) {
+            RemotingCommand query =
+                    RemotingCommand.request(RequestCode.QUERY_CONSUMER_OFFSET)
+                            .add("consumerGroup", name)
+                            .add("topic", name)
+                            .add("queueId", 0);
+            assertEquals(ResponseCode.QUERY_NOT_FOUND, raw.codeOf(query));
+        }
+        client.puller(name).commit(queue(name, 0), 2);
+        send(name, BACKLOG);
+
+        try (Consumer _ = client.consumer(options(name), message -> received.add(message.text()))) {
+            assertBacklogArrives(name, () -> true);
+        }
+    }
+
+    @Test
     void aPopConsumer() throws Exception {
         String name = leaveBacklog("pop");
         PopOptions options = PopOptions.group(name).subscribe(name).startFrom(StartFrom.latest());
@@ -126,13 +150,17 @@ final class ConsumerStartTest {
     /** Returns the name of a topic that has lost its first messages, and of its consumer group. */
     private static String leaveBacklog(String name) throws Exception {
         node.createTopic(name, QUEUES);
-        send(name, QUEUES);
-        Object positions = node.administrator().get("/topics/" + name + "/purge").path("positions");
-        node.administrator().post("/topics/" + name + "/purge", Map.of("positions", positions));
+        purgeFirstMessages(name);
         client.puller(name).commit(queue(name, 0), 1);
         send(name, BACKLOG);
         assertEquals(BACKLOG, client.admin().groupCount(name).messages());
         return name;
+    }
+
+    private static void purgeFirstMessages(String name) throws Exception {
+        send(name, QUEUES);
+        Object positions = node.administrator().get("/topics/" + name + "/purge").path("positions");
+        node.administrator().post("/topics/" + name + "/purge", Map.of("positions", positions));
     }
 
     /**

@@ -110,8 +110,8 @@ record Consumers(World world, Random random) {
                             settings,
                             id,
                             each -> YoungQueues.isYoung(each, view.storeStatus()));
-            long start = answer == StartOffsets.CLIENTS_CHOICE ? topic.ends.get(queue) : answer;
-            starts.pulled(name, settings, id, start);
+            long chosen = answer == StartOffsets.CLIENTS_CHOICE ? topic.ends.get(queue) : answer;
+            long start = starts.pulled(name, settings, id, chosen);
             if (mayChoose) {
                 reader.offsets.put(queue, start);
             } else {

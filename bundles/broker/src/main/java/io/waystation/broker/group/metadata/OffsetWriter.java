@@ -174,8 +174,12 @@ public final class OffsetWriter implements OffsetCommands {
         return true;
     }
 
-    /** Like {@link #start}, with the starts that the group has {@linkplain Newcomers chosen}. */
+    /**
+     * Like {@link #start}, for a reader of another broker group, with the starts that it has
+     * {@linkplain Newcomers chosen} here.
+     */
     public boolean startAsChosen(String group, TopicSettings topic) {
+        newcomers.announced(group, topic);
         return mayStart(group, topic) && putChosenStarts(group, topic.queue(0));
     }
 
@@ -243,6 +247,7 @@ public final class OffsetWriter implements OffsetCommands {
 
     /** Deletes a consumer group's offsets in all queues. */
     void deleteAll(String group) {
+        newcomers.deleted(group);
         flushAsyncOffsets();
         Set<Long> queues = overlay.queuesWithOffset(group);
         queues.addAll(batched.queues(group));

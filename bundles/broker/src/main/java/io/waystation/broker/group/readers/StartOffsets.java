@@ -11,13 +11,15 @@ import io.waystation.broker.group.state.GroupView;
 import io.waystation.broker.group.state.StoredQueues;
 import io.waystation.spi.store.QueueIndex;
 
+import java.util.OptionalLong;
 import java.util.function.Predicate;
 
 /**
  * Decides where a consumer group starts in a queue in which it has no offset, for every protocol
  * (decision 0112). A reader of the topic starts where lag and retention {@linkplain
  * StoredQueues#unreadFrom count from}. Any other group chooses, and its choice is recorded as an
- * offset. Thread-safe, except where noted.
+ * offset. So does a new reader, but it cannot skip messages that followed its start elsewhere.
+ * Thread-safe, except where noted.
  */
 public final class StartOffsets implements GroupFeature {
     /** The answer that leaves the start to the client. */
@@ -61,19 +63,32 @@ public final class StartOffsets implements GroupFeature {
         if (!isReader && Names.isLegalGroup(group)) {
             newcomers.arrived(group, topic, view.appliedPosition());
         }
+        long arrival = newcomers.arrivalPosition(group, topic);
         boolean mayChoose =
-                (!isReader || hasHistory(queue, newcomers.arrivalPosition(group, topic)))
+                (!isReader || hasHistory(queue, arrival))
                         && !isReadFromFirst(topic, queue, startsAtFirst);
-        newcomers.answered(group, topic.queue(id), mayChoose);
+        long latestStart =
+                Math.min(
+                        isReader && mayChoose ? queue.offsetFrom(arrival) : Long.MAX_VALUE,
+                        firstSinceStartElsewhere(group, topic, queue));
+        newcomers.answered(group, topic.queue(id), mayChoose, latestStart);
         return mayChoose ? CLIENTS_CHOICE : view.queues().firstUnread(group, topic, id);
     }
 
-    /** Records a pull's offset as the group's start, if the client was left to choose one. */
-    public void pulled(String group, TopicSettings topic, int id, long offset) {
-        long start = Math.min(offset, view.queue(topic, id).nextOffset());
-        if (newcomers.pulled(group, topic.queue(id), start)) {
-            dispatcher.post(() -> offsets.recordStarts(group, topic), _ -> {});
+    /**
+     * Records a pull's offset as the group's start, if the client was left to choose one.
+     *
+     * @return the offset from which the client is to pull. It is an earlier one if the choice would
+     *     skip messages that were sent after the group had become a reader
+     */
+    public long pulled(String group, TopicSettings topic, int id, long offset) {
+        long chosen = Math.min(offset, view.queue(topic, id).nextOffset());
+        long start = newcomers.pulled(group, topic.queue(id), chosen);
+        if (start < 0) {
+            return offset;
         }
+        dispatcher.post(() -> offsets.recordStarts(group, topic), _ -> {});
+        return start < chosen ? start : offset;
     }
 
     /**
@@ -90,8 +105,16 @@ public final class StartOffsets implements GroupFeature {
                     QueueIndex queue = view.queue(topic, id);
                     return isReadFromFirst(topic, queue, startsAtFirst)
                             ? queue.minOffset()
-                            : queue.nextOffset();
+                            : Math.min(
+                                    queue.nextOffset(),
+                                    firstSinceStartElsewhere(group, topic, queue));
                 });
+    }
+
+    /** Returns {@code Long.MAX_VALUE} for a group that reads the topic in no other broker group. */
+    private long firstSinceStartElsewhere(String group, TopicSettings topic, QueueIndex queue) {
+        OptionalLong sinceMs = newcomers.readerSinceMs(group, topic);
+        return sinceMs.isPresent() ? queue.offsetAt(sinceMs.getAsLong()) : Long.MAX_VALUE;
     }
 
     /** While a broker group is silent, any consumer group may be one of its readers. */

@@ -96,21 +96,6 @@ public final class PullProcessor {
         PullRequestHeader header = PullRequestHeader.decode(request);
         TopicSettings topic = validator.validate(header);
         MessageFilter filter = validator.filter(channel, header);
-        sessions.redelivery()
-                .pulls(
-                        channel,
-                        header.consumerGroup(),
-                        topic.queue(header.queueId()),
-                        header.queueOffset(),
-                        header.commitsOffset() ? header.commitOffset() : -1,
-                        header.commitsOffset() || ClientCompatibility.isOwnConsumer(request));
-        starts.pulled(header.consumerGroup(), topic, header.queueId(), header.queueOffset());
-        trackPrefetched(channel, header, topic.queue(header.queueId()), filter);
-        if (header.commitsOffset() && header.commitOffset() >= 0) {
-            commitOffset(channel, request, topic, header);
-        } else if (!sessions.resets().isEmpty() && !ClientCompatibility.isOwnClient(request)) {
-            recognizeAtStart(channel, header.consumerGroup(), topic.queue(header.queueId()));
-        }
         QueueIndex queue = context.view().queue(topic, header.queueId());
         Pull pull =
                 new Pull(
@@ -125,6 +110,25 @@ public final class PullProcessor {
                         deadlineNs(header),
                         null);
         long offset = header.queueOffset();
+        long start = starts.pulled(header.consumerGroup(), topic, header.queueId(), offset);
+        if (start != offset) {
+            responder.respond(pull, ResponseCode.PULL_RETRY_IMMEDIATELY, start);
+            return;
+        }
+        sessions.redelivery()
+                .pulls(
+                        channel,
+                        header.consumerGroup(),
+                        topic.queue(header.queueId()),
+                        header.queueOffset(),
+                        header.commitsOffset() ? header.commitOffset() : -1,
+                        header.commitsOffset() || ClientCompatibility.isOwnConsumer(request));
+        trackPrefetched(channel, header, topic.queue(header.queueId()), filter);
+        if (header.commitsOffset() && header.commitOffset() >= 0) {
+            commitOffset(channel, request, topic, header);
+        } else if (!sessions.resets().isEmpty() && !ClientCompatibility.isOwnClient(request)) {
+            recognizeAtStart(channel, header.consumerGroup(), topic.queue(header.queueId()));
+        }
         if (queue.isInMemory(offset)) {
             serve(pull, offset);
         } else if (!context.readers().execute(() -> serve(pull, offset))) {

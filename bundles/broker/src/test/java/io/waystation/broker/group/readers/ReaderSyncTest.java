@@ -92,6 +92,27 @@ final class ReaderSyncTest {
     }
 
     @Test
+    void aNewReaderOfAnotherBrokerGroupSkipsOnlyWhatPrecededIt() {
+        send(first, 1);
+        send(second, 10);
+        advanceMs(2 * MINUTE_MS);
+        commit(first, "pulling", 1);
+        commit(first, "popping", 1);
+        send(second, 5);
+        advanceMs(30_000);
+
+        StartOffsets starts = second.engine.starts();
+        TopicSettings topic = second.engine.view().topic("T");
+        assertEquals(StartOffsets.CLIENTS_CHOICE, starts.ask("pulling", topic, 0, _ -> false));
+        assertEquals(10, starts.pulled("pulling", topic, 0, 15));
+        second.executor.execute(() -> starts.startAtEnd("popping", topic, _ -> false));
+        advanceMs(2 * MINUTE_MS);
+
+        assertEquals(
+                List.of(10L, 10L), List.of(offset(second, "pulling"), offset(second, "popping")));
+    }
+
+    @Test
     void aReaderCountsEverywhereOneMinuteAfterItsFirstCommit() {
         send(first, 1);
         send(second, 10);

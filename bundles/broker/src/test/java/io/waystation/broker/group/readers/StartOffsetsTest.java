@@ -96,7 +96,7 @@ final class StartOffsetsTest extends PopFixture {
     }
 
     private void pull(int id, long offset) {
-        group.engine.starts().pulled("g", topic(), id, offset);
+        assertEquals(offset, group.engine.starts().pulled("g", topic(), id, offset));
         group.executor.run();
     }
 
