@@ -110,6 +110,12 @@ final class TopicResizeTest {
 
             JsonNode moves = cluster.admin().post("/topics/T/spread", Map.of("groups", "g2"));
             assertEquals(List.of("8 messages for C"), moves.findValuesAsText("obstacle"));
+
+            for (int id = 1; id < 8; id++) {
+                client.puller("C").commit(queue(id), 1);
+            }
+            moves = cluster.admin().post("/topics/T/spread", Map.of("groups", "g2"));
+            assertEquals(List.of("1 messages for C"), moves.findValuesAsText("obstacle"));
         }
     }
 

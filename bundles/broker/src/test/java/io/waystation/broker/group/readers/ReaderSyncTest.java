@@ -190,6 +190,34 @@ final class ReaderSyncTest {
     }
 
     @Test
+    void aPartialAnnouncementAfterASilenceWithdrawsNoReader() {
+        send(first, 1);
+        commit(first, "offline", 1);
+        advanceMs(2 * MINUTE_MS);
+        running.remove(first);
+        advanceMs(5 * MINUTE_MS);
+
+        TopicReader other = new TopicReader(new Subscription("other", "new"), false);
+        running.get(second).add(FIRST, List.of(other), false);
+        advanceMs(5_000);
+        send(second, 10);
+        advanceMs(5_000);
+
+        assertEquals(0, offset(second, "offline"));
+    }
+
+    @Test
+    void anyConsumerGroupStartsAtTheFirstMessageOfAWaitingTopic() {
+        advanceMs(5_000);
+        running.remove(first);
+        send(second, 10);
+        advanceMs(MINUTE_MS);
+
+        TopicSettings topic = second.engine.view().topic("T");
+        assertEquals(0, second.engine.starts().ask("unknown", topic, 0, _ -> false));
+    }
+
+    @Test
     void theRemovalOfASilentGroupEndsTheWait() {
         running.remove(first);
         sendAndConsume(second, "T", 10);
