@@ -106,7 +106,7 @@ final class HttpLossTest {
 
     @Test
     void aGroupThatAnOperatorCreatedStartsAtItsCreation() throws Exception {
-        create("aged");
+        createInOneGroup("aged");
         send("aged", "purged", 20);
         JsonNode purge = node.administrator().get("/topics/aged/purge");
         node.administrator()
@@ -128,7 +128,7 @@ final class HttpLossTest {
 
     @Test
     void aGroupCanStartAtTheEndOfAYoungTopic() throws Exception {
-        create("young");
+        createInOneGroup("young");
         send("young", "before", 4);
         assertEquals(List.of(), drain("young", "last", "&from=latest"));
         send("young", "after", 1);
@@ -193,6 +193,16 @@ final class HttpLossTest {
     private static void create(String topic) throws Exception {
         node.createTopic(topic, 1);
         node.await("the routes", () -> node.routes().queues(topic).size() == 2);
+    }
+
+    /**
+     * A second broker group may start a new reader earlier, if it hears of it before its first
+     * receive.
+     */
+    private static void createInOneGroup(String topic) throws Exception {
+        node.administrator()
+                .post("/topics", Map.of("name", topic, "queues", 2, "groups", List.of("g1")));
+        node.await("the route", () -> node.routes().queues(topic).size() == 1);
     }
 
     private static void createWithWindow(String topic) throws Exception {

@@ -92,6 +92,27 @@ final class ReaderSyncTest {
     }
 
     @Test
+    void aNewReaderOfAnotherBrokerGroupSkipsOnlyWhatPrecededIt() {
+        send(first, 1);
+        send(second, 10);
+        advanceMs(2 * MINUTE_MS);
+        commit(first, "pulling", 1);
+        commit(first, "popping", 1);
+        send(second, 5);
+        advanceMs(30_000);
+
+        StartOffsets starts = second.engine.starts();
+        TopicSettings topic = second.engine.view().topic("T");
+        assertEquals(StartOffsets.CLIENTS_CHOICE, starts.ask("pulling", topic, 0, _ -> false));
+        assertEquals(10, starts.pulled("pulling", topic, 0, 15));
+        second.executor.execute(() -> starts.startAtEnd("popping", topic, _ -> false));
+        advanceMs(2 * MINUTE_MS);
+
+        assertEquals(
+                List.of(10L, 10L), List.of(offset(second, "pulling"), offset(second, "popping")));
+    }
+
+    @Test
     void aReaderCountsEverywhereOneMinuteAfterItsFirstCommit() {
         send(first, 1);
         send(second, 10);
@@ -166,6 +187,34 @@ final class ReaderSyncTest {
         advanceMs(20_000);
         assertEquals(List.of(), second.bodies("T", 0));
         assertEquals(List.of(), waitingTopics());
+    }
+
+    @Test
+    void aPartialAnnouncementAfterASilenceWithdrawsNoReader() {
+        send(first, 1);
+        commit(first, "offline", 1);
+        advanceMs(2 * MINUTE_MS);
+        running.remove(first);
+        advanceMs(5 * MINUTE_MS);
+
+        TopicReader other = new TopicReader(new Subscription("other", "new"), false);
+        running.get(second).add(FIRST, List.of(other), false);
+        advanceMs(5_000);
+        send(second, 10);
+        advanceMs(5_000);
+
+        assertEquals(0, offset(second, "offline"));
+    }
+
+    @Test
+    void anyConsumerGroupStartsAtTheFirstMessageOfAWaitingTopic() {
+        advanceMs(5_000);
+        running.remove(first);
+        send(second, 10);
+        advanceMs(MINUTE_MS);
+
+        TopicSettings topic = second.engine.view().topic("T");
+        assertEquals(0, second.engine.starts().ask("unknown", topic, 0, _ -> false));
     }
 
     @Test
