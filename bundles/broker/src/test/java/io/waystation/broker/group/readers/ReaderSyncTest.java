@@ -105,7 +105,7 @@ final class ReaderSyncTest {
         TopicSettings topic = second.engine.view().topic("T");
         assertEquals(StartOffsets.CLIENTS_CHOICE, starts.ask("pulling", topic, 0, _ -> false));
         assertEquals(10, starts.pulled("pulling", topic, 0, 15));
-        second.executor.execute(() -> starts.startAtEnd("popping", topic, _ -> false));
+        second.executor.execute(() -> starts.startAt("popping", topic, Long.MAX_VALUE, _ -> false));
         advanceMs(2 * MINUTE_MS);
 
         assertEquals(
