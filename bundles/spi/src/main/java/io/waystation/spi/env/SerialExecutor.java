@@ -2,6 +2,8 @@ package io.waystation.spi.env;
 
 import org.osgi.annotation.versioning.ProviderType;
 
+import java.util.List;
+
 /**
  * An executor that runs tasks one at a time in submission order. It uses threads in production, and
  * the simulator's event loop in simulation. A task's exception is logged and does not affect later
@@ -27,6 +29,14 @@ public interface SerialExecutor extends AutoCloseable {
 
     /** Returns whether the caller is running in a task of this executor. */
     boolean inExecutor();
+
+    /**
+     * Returns the stack of the executor's own thread, innermost call first, or an empty list if it
+     * has no such thread. It may block while that thread waits for the disk.
+     */
+    default List<StackTraceElement> stackTrace() {
+        return List.of();
+    }
 
     /**
      * Closes the executor: rejects new tasks, cancels delayed tasks and waits for the queued tasks

@@ -3,6 +3,7 @@ package io.waystation.spi.env;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -87,6 +88,11 @@ final class ThreadExecutor implements SerialExecutor {
     @Override
     public boolean inExecutor() {
         return Thread.currentThread() == thread;
+    }
+
+    @Override
+    public List<StackTraceElement> stackTrace() {
+        return List.of(thread.getStackTrace());
     }
 
     @Override

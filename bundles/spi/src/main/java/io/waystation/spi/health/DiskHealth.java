@@ -8,8 +8,8 @@ import org.osgi.annotation.versioning.ProviderType;
 @ProviderType
 public interface DiskHealth {
     /**
-     * Returns whether the disk has stopped making progress, that is, whether the node's {@code
-     * DISK_STALLED} alarm is active.
+     * Returns whether the disk, or a thread that depends on it, has stopped making progress, that
+     * is, whether the node's {@code DISK_STALLED} or {@code THREAD_STALLED} alarm is active.
      */
     boolean isStalled();
 

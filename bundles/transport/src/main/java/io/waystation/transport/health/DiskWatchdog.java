@@ -34,9 +34,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Raises an alarm when this node's disk stalls. If healthy nodes can take over, it also suspends
- * this node's replication and election channels. It measures the disk's latency too, and supplies
- * the {@link ReplacementPolicy} with that of all nodes.
+ * Raises an alarm when this node's disk, or the thread of a master or voter, stalls. If healthy
+ * nodes can take over, it also suspends this node's replication and election channels. It measures
+ * the disk's latency too, and supplies the {@link ReplacementPolicy} with that of all nodes.
  *
  * <p>While the disk appears slow, or once it has stalled for half of the stall timeout, the node
  * sends its peers a health request on every tick. A peer responds only after a successful fsync,
@@ -50,6 +50,10 @@ final class DiskWatchdog implements NodeAlarmSource, ChannelListener, AutoClosea
     static final long TICK_MS = 500;
     static final String ALARM = "DISK_STALLED";
     static final String SLOW_ALARM = "DISK_SLOW";
+    static final String THREAD_ALARM = "THREAD_STALLED";
+
+    /** How long an executor is busy before its task is logged. */
+    private static final int BUSY_TICKS = 4;
 
     /** How long a peer's report of its disk's speed is valid. */
     private static final int REPORT_TICKS = 6;
@@ -94,6 +98,7 @@ final class DiskWatchdog implements NodeAlarmSource, ChannelListener, AutoClosea
     private final NodeChannel channel;
     private final StallDetector detector = new StallDetector();
     private final OwnProbe probe = new OwnProbe();
+    private final TaskSampler tasks;
     private final SlowDiskDetector slowness;
     private final ReplacementPolicy policy;
     private final Map<NodeId, Report> reports = new ConcurrentHashMap<>();
@@ -128,6 +133,7 @@ final class DiskWatchdog implements NodeAlarmSource, ChannelListener, AutoClosea
         this.suspension = suspension;
         this.users = users;
         this.io = io;
+        this.tasks = new TaskSampler(io.logThread());
         this.slowness = new SlowDiskDetector(timeoutTicks);
         this.policy = new ReplacementPolicy(transport.self(), ports, io.logThread());
         this.channel = transport.open("disk-health", this);
@@ -142,8 +148,13 @@ final class DiskWatchdog implements NodeAlarmSource, ChannelListener, AutoClosea
         tick = next;
         List<DiskUser> current = new ArrayList<>(users.get());
         current.add(probe);
-        Wait wait = detector.sample(current);
+        StallDetector.Waits waits = detector.sample(current);
+        Wait wait = waits.disk().longer(waits.thread());
         longest = wait;
+        SerialExecutor busy = waits.thread().executor();
+        if (busy != null && waits.thread().samples() >= Math.min(BUSY_TICKS, timeoutTicks / 2)) {
+            tasks.sample(waits.thread(), busy);
+        }
         checkSpeed(current);
         // The periodic probe detects a stall even on an idle node.
         if (!requests.isEmpty()
@@ -155,9 +166,13 @@ final class DiskWatchdog implements NodeAlarmSource, ChannelListener, AutoClosea
             transport.nodes().forEach(peer -> send(peer, REQUEST, tick));
         }
         if (wait.samples() >= timeoutTicks) {
-            stalled(wait, current);
+            // A stalled disk also stops the probe, which has started by half of the timeout.
+            stalled(
+                    wait,
+                    waits.disk().samples() >= Math.min(promptTicks, timeoutTicks / 2),
+                    current);
         } else if (alarm != null && wait.samples() == 0) {
-            recovered();
+            recovered(alarm.kind());
         }
     }
 
@@ -193,35 +208,42 @@ final class DiskWatchdog implements NodeAlarmSource, ChannelListener, AutoClosea
                         .formatted(transport.self(), condition, now.latencyMs()));
     }
 
-    private void stalled(Wait wait, List<DiskUser> current) {
-        boolean isNew = alarm == null;
+    private void stalled(Wait wait, boolean isDisk, List<DiskUser> current) {
+        String kind = isDisk ? ALARM : THREAD_ALARM;
+        ReplicaAlarm before = alarm;
+        boolean isNew = before == null || !before.kind().equals(kind);
         if (!isWithdrawn && ReplacementPolicy.canWithdraw(current, responsivePeers())) {
             isWithdrawn = true;
             isNew = true;
             suspension.suspendChannels(SUSPENDED);
         }
         long seconds = TimeUnit.MILLISECONDS.toSeconds(wait.samples() * TICK_MS);
+        String task = tasks.taskOf(wait);
         String message =
-                "On node %s, %s has made no progress for %d s. %s Check the disk."
+                "On node %s, %s has made no progress for %d s. %s%s %s"
                         .formatted(
                                 transport.self(),
                                 wait.name(),
                                 seconds,
+                                task.isEmpty() ? "" : "It is running " + task + ". ",
                                 isWithdrawn
                                         ? "The node has withdrawn from replication and elections"
-                                                + " until the disk responds."
-                                        : "No healthy node can take over.");
-        alarm = new ReplicaAlarm(ALARM, "", seconds, message);
+                                              + " until the stall ends."
+                                        : "No healthy node can take over.",
+                                isDisk
+                                        ? "Check the disk."
+                                        : "The disk completes its fsyncs; see the node's log.");
+        alarm = new ReplicaAlarm(kind, "", seconds, message);
         if (isNew) {
-            io.logThread().execute(() -> LOG.error("Alarm {}: {}", ALARM, message));
+            io.logThread().execute(() -> LOG.error("Alarm {}: {}", kind, message));
         }
     }
 
-    private void recovered() {
+    private void recovered(String kind) {
         alarm = null;
         isWithdrawn = false;
         suspension.suspendChannels(_ -> false);
-        io.logThread().execute(() -> LOG.warn("The disk responds again; cleared {}", ALARM));
+        io.logThread().execute(() -> LOG.warn("The stall has ended; cleared {}", kind));
     }
 
     private Set<NodeId> responsivePeers() {

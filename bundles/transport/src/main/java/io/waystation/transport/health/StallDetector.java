@@ -4,65 +4,79 @@ import io.waystation.spi.env.SerialExecutor;
 import io.waystation.spi.health.DiskActivity;
 import io.waystation.spi.health.DiskUser;
 
-import java.util.ArrayList;
+import org.jspecify.annotations.Nullable;
+
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 
 /**
- * Finds the disk activity that has gone longest without progress. It counts samples rather than
- * time, so that a pause of the whole process is not mistaken for a stall. Not thread-safe.
+ * Finds the disk activity and the executor that have gone longest without progress. It counts
+ * samples rather than time, so that a pause of the whole process is not mistaken for a stall. Not
+ * thread-safe.
  */
 final class StallDetector {
     /**
-     * A pending disk activity, and the number of consecutive samples in which it made no progress.
+     * A pending activity, and the number of consecutive samples in which it made no progress.
+     *
+     * @param executor the executor that does not reach its next task; null for a disk operation
      */
-    record Wait(String name, long completed, int samples) {
-        static final Wait NONE = new Wait("", 0, 0);
+    record Wait(String name, long completed, int samples, @Nullable SerialExecutor executor) {
+        static final Wait NONE = new Wait("", 0, 0, null);
+
+        /** Returns whether both are samples of one wait. */
+        boolean isSameAs(Wait other) {
+            return name.equals(other.name) && completed == other.completed;
+        }
+
+        Wait longer(Wait other) {
+            return other.samples > samples ? other : this;
+        }
     }
+
+    /** The disk operation and the executor that have gone longest without progress. */
+    record Waits(Wait disk, Wait thread) {}
 
     private Map<String, Wait> waits = Map.of();
     private IdentityHashMap<SerialExecutor, Ping> pings = new IdentityHashMap<>();
 
-    /**
-     * Samples the disk activities of the given components, and returns the one that has gone
-     * longest without progress.
-     */
-    Wait sample(List<DiskUser> users) {
+    /** Samples the disk activities and the executors of the given components. */
+    Waits sample(List<DiskUser> users) {
         Map<String, Wait> next = new HashMap<>();
-        Wait longest = Wait.NONE;
-        for (DiskActivity activity : activities(users)) {
-            if (activity.isWaiting()) {
-                Wait before = waits.get(activity.name());
-                int samples =
-                        before != null && before.completed() == activity.completed()
-                                ? before.samples() + 1
-                                : 0;
-                Wait wait = new Wait(activity.name(), activity.completed(), samples);
-                next.put(activity.name(), wait);
-                longest = samples > longest.samples() ? wait : longest;
+        IdentityHashMap<SerialExecutor, Ping> running = new IdentityHashMap<>();
+        Wait disk = Wait.NONE;
+        Wait thread = Wait.NONE;
+        for (DiskUser user : users) {
+            for (DiskActivity activity : user.activities()) {
+                disk = disk.longer(sample(activity, null, next));
+            }
+            for (Map.Entry<String, SerialExecutor> each : user.executors().entrySet()) {
+                SerialExecutor executor = each.getValue();
+                Ping ping = pings.getOrDefault(executor, new Ping());
+                running.put(executor, ping);
+                thread =
+                        thread.longer(sample(ping.sample(each.getKey(), executor), executor, next));
             }
         }
         waits = next;
-        return longest;
+        pings = running;
+        return new Waits(disk, thread);
     }
 
-    private List<DiskActivity> activities(List<DiskUser> users) {
-        List<DiskActivity> activities = new ArrayList<>();
-        IdentityHashMap<SerialExecutor, Ping> running = new IdentityHashMap<>();
-        for (DiskUser user : users) {
-            activities.addAll(user.activities());
-            user.executors()
-                    .forEach(
-                            (name, executor) -> {
-                                Ping ping = pings.getOrDefault(executor, new Ping());
-                                running.put(executor, ping);
-                                activities.add(ping.sample(name, executor));
-                            });
+    private Wait sample(
+            DiskActivity activity, @Nullable SerialExecutor executor, Map<String, Wait> next) {
+        if (!activity.isWaiting()) {
+            return Wait.NONE;
         }
-        pings = running;
-        return activities;
+        Wait before = waits.get(activity.name());
+        int samples =
+                before != null && before.completed() == activity.completed()
+                        ? before.samples() + 1
+                        : 0;
+        Wait wait = new Wait(activity.name(), activity.completed(), samples, executor);
+        next.put(activity.name(), wait);
+        return wait;
     }
 
     /**

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.spi.NodeId;
+import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.env.SerialExecutor;
 import io.waystation.spi.env.ThreadEnvironment;
 
@@ -16,7 +17,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /** Runs three watchdogs in one thread. A step advances each by one tick. */
@@ -103,15 +103,46 @@ class DiskWatchdogTest {
     }
 
     @Test
-    void aBlockedExecutorIsAStall() {
-        CompletableFuture<Void> disk = new CompletableFuture<>();
+    void aStalledThreadNamesItsTaskAndIsNoStalledDisk() {
+        n1.successors = Set.of(n2.id);
+        ReplicaAlarm alarm = alarmDuringATask();
+        assertEquals("THREAD_STALLED", alarm.kind());
+        assertTrue(alarm.message().contains("the voter has made no progress"), alarm.message());
+        assertTrue(
+                alarm.message()
+                        .contains(
+                                "It is running DiskWatchdogTest.alarmDuringATask >"
+                                    + " BlockedTask.await."),
+                alarm.message());
+        assertTrue(n1.isWithdrawn());
+
+        steps(2);
+        assertEquals(List.of(), n1.watchdog.alarms());
+        assertFalse(n1.isWithdrawn());
+    }
+
+    @Test
+    void aThreadThatStallsWithTheDiskIsAStalledDisk() {
+        n1.probeTicks = Integer.MAX_VALUE;
+        assertEquals("DISK_STALLED", alarmDuringATask().kind());
+    }
+
+    @Test
+    void aSampleThatHangsDoesNotDelayTheAlarm() {
+        n1.isLogThreadBlocked = true;
+        assertEquals("THREAD_STALLED", alarmDuringATask().kind());
+    }
+
+    private ReplicaAlarm alarmDuringATask() {
+        BlockedTask task = new BlockedTask();
         try (SerialExecutor executor = new ThreadEnvironment((_, _) -> {}).executor("voter", 4)) {
-            assertTrue(executor.execute(disk::join));
+            assertTrue(executor.execute(() -> task.await()));
+            task.awaitStart();
             n1.executors = Map.of("the voter", executor);
             steps(TIMEOUT_TICKS + 1);
-            disk.complete(null);
+            task.release();
         }
-        assertTrue(n1.alarm().message().contains("the voter has made no progress"));
+        return n1.alarm();
     }
 
     private void steps(int count) {

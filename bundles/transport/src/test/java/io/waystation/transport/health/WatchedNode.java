@@ -56,6 +56,7 @@ final class WatchedNode
     Set<NodeId> closedPorts = Set.of();
     boolean isLeader;
     boolean isDiskFull;
+    boolean isLogThreadBlocked;
     int messageBytesMax = Integer.MAX_VALUE;
     private final Map<NodeId, WatchedNode> nodes;
     private long nowMs;
@@ -76,7 +77,13 @@ final class WatchedNode
                         names -> suspended = names,
                         () -> List.of(this),
                         () -> Optional.of(this),
-                        new DiskWatchdog.Io(() -> !isDiskFull, task -> probe = task, _ -> {}));
+                        new DiskWatchdog.Io(() -> !isDiskFull, task -> probe = task, this::log));
+    }
+
+    private void log(Runnable task) {
+        if (!isLogThreadBlocked) {
+            task.run();
+        }
     }
 
     void step() {

@@ -154,6 +154,10 @@ public final class Monitoring {
                 .anyMatch(alarm -> alarm.is("DISK_STALLED") && alarm.of().equals(node))) {
             return Optional.of("The disk of this node has stalled");
         }
+        if (sample.alarms().stream()
+                .anyMatch(alarm -> alarm.is("THREAD_STALLED") && alarm.of().equals(node))) {
+            return Optional.of("A master or voter of this node has stalled");
+        }
         for (BrokerGroup group : sample.groups()) {
             // Without a controller, a group whose replica is unreachable has no known members. If
             // it is the only group, assume that this node hosts it.

@@ -483,6 +483,20 @@
   manual: tasks/recovery.md#stalled-disks
   ownKind: true
 
+- name: THREAD_STALLED
+  severity: critical
+  scope: node
+  revision: 2
+  condition: a master's or voter's thread has made no progress for `disk.stallTimeoutMs` (10 s), although the disk responds; the alarm names the command or task
+  en:
+    title: Thread stalled
+    remedy: Stop the client that sends the named command, and report the stack trace in the node's log.
+  zh:
+    title: 线程无响应
+    remedy: 请停止发送该命令的客户端，并报告节点日志中的堆栈信息。
+  page: nodes/details?name={node}
+  manual: tasks/recovery.md#stalled-threads
+
 - name: DISK_SLOW
   severity: warning
   scope: node
