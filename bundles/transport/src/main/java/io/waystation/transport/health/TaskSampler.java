@@ -60,27 +60,30 @@ final class TaskSampler {
             boolean isNew = !latest.stall.isSameAs(stall);
             latest = new Sample(stall, task);
             if (isNew) {
+                Throwable trace = new Throwable("Stack of the running task");
+                trace.setStackTrace(stack.toArray(StackTraceElement[]::new));
                 LOG.warn(
-                        "The thread of {} has been busy for {} ms, and is running {}{}",
+                        "The thread of {} has been busy for {} ms, and is running {}",
                         stall.name(),
                         stall.samples() * DiskWatchdog.TICK_MS,
                         task,
-                        stack.stream()
-                                .map(frame -> "\n\tat " + frame)
-                                .collect(Collectors.joining()));
+                        trace);
             }
         } finally {
             isSampling = false;
         }
     }
 
-    /** Names the outermost calls between classes, which lead from the command to its work. */
+    /** Names the last method of each of the outermost classes: the command, then its work. */
     private static String describe(List<StackTraceElement> stack) {
         List<String> calls = new ArrayList<>();
         String caller = "";
         for (StackTraceElement frame : stack.reversed()) {
             String type = frame.getClassName().replaceFirst("\\$.*", "");
-            if (type.startsWith(OWN_CODE) && !type.startsWith(EXECUTORS) && !type.equals(caller)) {
+            if (type.startsWith(OWN_CODE) && !type.startsWith(EXECUTORS)) {
+                if (type.equals(caller)) {
+                    calls.removeLast();
+                }
                 caller = type;
                 String method = frame.getMethodName().replaceFirst("^lambda\\$(\\w+)\\$.*", "$1");
                 calls.add(type.substring(type.lastIndexOf('.') + 1) + "." + method);
