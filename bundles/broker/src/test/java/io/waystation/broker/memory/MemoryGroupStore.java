@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 
@@ -42,6 +43,7 @@ public final class MemoryGroupStore implements GroupStore {
     private final ConcurrentSkipListMap<Long, IndexedMessage> byPosition =
             new ConcurrentSkipListMap<>();
     private final ConcurrentSkipListMap<Long, EntryBody> bodies = new ConcurrentSkipListMap<>();
+    private final AtomicLong rowsScanned = new AtomicLong();
     private volatile long appliedIndex;
     private volatile long appliedPosition;
     private volatile long trimmedPosition;
@@ -92,6 +94,11 @@ public final class MemoryGroupStore implements GroupStore {
     /** Sets whether the queues report that reads can be served without disk access. */
     public void queuesInMemory(boolean areInMemory) {
         isInMemory = areInMemory;
+    }
+
+    /** Returns how many rows all scans of the state table have visited. */
+    public long rowsScanned() {
+        return rowsScanned.get();
     }
 
     /** Returns the state table as text, so that tests can compare two stores. */
@@ -213,6 +220,7 @@ public final class MemoryGroupStore implements GroupStore {
                             key.length >= prefix.length
                                     && Arrays.equals(
                                             key, 0, prefix.length, prefix, 0, prefix.length);
+                    rowsScanned.addAndGet(isIn ? 1 : 0);
                     if (!isIn || !visitor.visit(key, each.getValue())) {
                         return;
                     }

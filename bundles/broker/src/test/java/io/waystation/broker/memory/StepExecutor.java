@@ -17,6 +17,7 @@ public final class StepExecutor implements SerialExecutor {
     private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
     private final List<Timer> timers = new ArrayList<>();
     private final StepEnvironment environment;
+    private Runnable afterEachTask = () -> {};
     private int tasksMax;
     private int tasksRun;
     private boolean isRunning;
@@ -34,6 +35,11 @@ public final class StepExecutor implements SerialExecutor {
         return tasksRun;
     }
 
+    /** Sets an observer, with which a test can measure the work of each task. */
+    public void afterEachTask(Runnable observer) {
+        afterEachTask = observer;
+    }
+
     /** Sets the capacity of the task queue. */
     public void tasksMax(int max) {
         tasksMax = max;
@@ -46,6 +52,7 @@ public final class StepExecutor implements SerialExecutor {
             for (Runnable task = next(); task != null; task = next()) {
                 tasksRun++;
                 task.run();
+                afterEachTask.run();
             }
         } finally {
             isRunning = false;

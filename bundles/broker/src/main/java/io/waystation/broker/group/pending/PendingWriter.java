@@ -63,6 +63,7 @@ public final class PendingWriter implements PendingCommands, GroupFeature {
     private final CommandDispatcher dispatcher;
     private final DueRunner timers;
     private final DueRunner checks;
+    private final TimerSearches searches;
     private final ParkedHalfMessages parked = new ParkedHalfMessages();
 
     /** The components of the group that this writer depends on. */
@@ -95,6 +96,7 @@ public final class PendingWriter implements PendingCommands, GroupFeature {
         this.dispatcher = dispatcher;
         timers = new DueRunner(state.timers(), parts, executor, clock, this::deliver, this::wake);
         checks = new DueRunner(state.halves(), parts, executor, clock, this::check, this::wake);
+        searches = new TimerSearches(state.timerIndex(), executor, dispatcher);
     }
 
     @Override
@@ -133,10 +135,11 @@ public final class PendingWriter implements PendingCommands, GroupFeature {
         checks.start();
     }
 
-    /** Clears the parked half messages when mastership ends. */
+    /** Clears the parked half messages and refuses the searches when mastership ends. */
     @Override
     public void stop(Refusal refusal) {
         parked.clear();
+        searches.stop(refusal);
     }
 
     /**
@@ -155,6 +158,7 @@ public final class PendingWriter implements PendingCommands, GroupFeature {
      */
     @Override
     public void tick() {
+        searches.tick();
         dispatcher.post(
                 () -> {
                     resumeParked();
@@ -176,7 +180,13 @@ public final class PendingWriter implements PendingCommands, GroupFeature {
     }
 
     private void doRecall(long deliverAtMs, long firstKey, Completion completion) {
-        DueEntry due = state.timer(deliverAtMs, deliverAtMs, firstKey);
+        searches.add(
+                state.searchTimer(deliverAtMs, deliverAtMs, firstKey),
+                due -> finishRecall(due, completion),
+                completion);
+    }
+
+    private void finishRecall(@Nullable DueEntry due, Completion completion) {
         if (due == null || overlay.isEnded(due.position())) {
             completion.refused(
                     new Refusal(
@@ -190,7 +200,13 @@ public final class PendingWriter implements PendingCommands, GroupFeature {
 
     private void doCancel(long deliverAtMs, long firstKey, Completion completion) {
         long fromMs = Math.max(0, deliverAtMs - CANCEL_TOLERANCE_MS);
-        DueEntry due = state.timer(fromMs, deliverAtMs + CANCEL_TOLERANCE_MS, firstKey);
+        searches.add(
+                state.searchTimer(fromMs, deliverAtMs + CANCEL_TOLERANCE_MS, firstKey),
+                due -> finishCancel(due, completion),
+                completion);
+    }
+
+    private void finishCancel(@Nullable DueEntry due, Completion completion) {
         if (due != null && !overlay.isEnded(due.position())) {
             writeRecall(due);
         }

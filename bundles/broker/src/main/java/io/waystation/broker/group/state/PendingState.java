@@ -33,6 +33,7 @@ public final class PendingState {
     private final GroupStore store;
     private final DueWindow timers;
     private final DueWindow halves;
+    private final TimerIndex timerIndex;
     private final PendingBytes bytes = new PendingBytes(this);
 
     /**
@@ -54,6 +55,7 @@ public final class PendingState {
         this.store = store;
         timers = new DueWindow(StateKeys.TIMER, store.state());
         halves = new DueWindow(StateKeys.HALF, store.state());
+        timerIndex = new TimerIndex(store.state());
         byte[] summary = store.state().get(StateKeys.RETAINED_SUMMARY);
         if (summary != null) {
             copiedTo = StateKeys.number(summary, 0);
@@ -88,27 +90,16 @@ public final class PendingState {
         return value == null ? 0 : StateKeys.number(value, Integer.BYTES);
     }
 
+    public TimerIndex timerIndex() {
+        return timerIndex;
+    }
+
     /**
-     * Returns the scheduled message with the given first key hash that is due in the given range,
-     * or null if there is none.
+     * Starts a search for the scheduled message with the given first key hash that is due in the
+     * given range. It ignores the messages that are applied later.
      */
-    public @Nullable DueEntry timer(long fromMs, long toMs, long firstKey) {
-        AtomicReference<DueEntry> found = new AtomicReference<>();
-        byte[] from =
-                ByteBuffer.allocate(1 + Long.BYTES).put(StateKeys.TIMER).putLong(fromMs).array();
-        store.state()
-                .scan(
-                        new byte[] {StateKeys.TIMER},
-                        from,
-                        (key, value) -> {
-                            DueEntry due = StateKeys.due(key);
-                            if (due.timeMs() <= toMs
-                                    && StateKeys.number(value, Integer.BYTES) == firstKey) {
-                                found.set(due);
-                            }
-                            return due.timeMs() <= toMs && found.get() == null;
-                        });
-        return found.get();
+    public TimerIndex.Search searchTimer(long fromMs, long toMs, long firstKey) {
+        return timerIndex.new Search(fromMs, toMs, firstKey, store.appliedPosition());
     }
 
     /**
@@ -187,6 +178,9 @@ public final class PendingState {
         DueEntry due = new DueEntry(message.dueMs(), entry.position());
         put(new IndexEntry(prefix, due, length), isHalf ? 0 : message.firstKey(), changes);
         bytes.added(prefix, entry.position(), message);
+        if (!isHalf) {
+            timerIndex.added(due, message.firstKey());
+        }
     }
 
     private void put(IndexEntry indexEntry, long detail, StateChanges changes) {
