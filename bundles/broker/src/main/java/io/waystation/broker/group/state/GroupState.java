@@ -26,12 +26,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
@@ -66,6 +64,7 @@ public final class GroupState {
     private final Map<Integer, TopicSettings> topicsByNumber = new ConcurrentHashMap<>();
     private final Map<String, ConsumerGroupSettings> groups = new ConcurrentHashMap<>();
     private final Map<String, Map<Long, Long>> offsets = new ConcurrentHashMap<>();
+    private final GroupsByTopic groupsByTopic = new GroupsByTopic();
     private final Map<QueueKey, String> locks = new ConcurrentHashMap<>();
     private final PopState pops = new PopState(this::putOffset);
     private final DeletionState deletions = new DeletionState();
@@ -109,6 +108,7 @@ public final class GroupState {
                     QueueKey queue = StateKeys.queueKey(key);
                     offsetsOf(queue.group()).put(queue.queue(), StateKeys.number(value, 0));
                     offsetCount++;
+                    groupsByTopic.count(queue, 1);
                 });
         StateKeys.scan(
                 table,
@@ -164,7 +164,7 @@ public final class GroupState {
     }
 
     /** Returns a consumer group's offsets by queue identifier. */
-    Map<Long, Long> offsets(String group) {
+    public Map<Long, Long> offsets(String group) {
         return Collections.unmodifiableMap(offsets.getOrDefault(group, Map.of()));
     }
 
@@ -174,18 +174,10 @@ public final class GroupState {
 
     /**
      * Returns, by topic number, the consumer groups that have an offset in a queue of the topic.
+     * The result is a view that follows the state, and each set is sorted.
      */
     public Map<Integer, Set<String>> consumerGroupsByTopic() {
-        Map<Integer, Set<String>> byTopic = new HashMap<>();
-        offsets.forEach(
-                (group, queues) -> {
-                    for (long queue : queues.keySet()) {
-                        byTopic.computeIfAbsent(
-                                        (int) (queue >>> Integer.SIZE), none -> new TreeSet<>())
-                                .add(group);
-                    }
-                });
-        return byTopic;
+        return groupsByTopic.view();
     }
 
     @Nullable String lockOwner(QueueKey key) {
@@ -388,7 +380,11 @@ public final class GroupState {
         } else if (!Objects.equals(groupOffsets.put(key.queue(), offset), offset)) {
             changes.put(stateKey, StateKeys.number(offset));
         }
-        offsetCount += groupOffsets.size() - sizeBefore;
+        int change = groupOffsets.size() - sizeBefore;
+        if (change != 0) {
+            offsetCount += change;
+            groupsByTopic.count(key, change);
+        }
         if (groupOffsets.isEmpty()) {
             offsets.remove(key.group());
         }

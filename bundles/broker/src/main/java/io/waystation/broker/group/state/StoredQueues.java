@@ -6,6 +6,7 @@ import io.waystation.spi.store.GroupStore;
 import io.waystation.spi.store.QueueIndex;
 
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
@@ -74,7 +75,10 @@ public final class StoredQueues {
         boolean cameLater =
                 id >= topic.queues()
                         && !state.pops().hasPosition(new QueueKey(group, queue))
-                        && state.groupsWithOffsets().stream()
+                        && state
+                                .consumerGroupsByTopic()
+                                .getOrDefault(topic.number(), Set.of())
+                                .stream()
                                 .anyMatch(other -> state.offset(other, queue) != null);
         return cameLater ? store.queue(queue).nextOffset() : 0;
     }

@@ -8,12 +8,11 @@ import io.waystation.spi.WaystationException;
 import io.waystation.spi.store.GroupStore;
 import io.waystation.spi.store.QueueIndex;
 
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 /**
  * Attributes unread retries and dead letters to the topics that they came from. If their consumer
@@ -45,18 +44,15 @@ final class RetryOrigins {
     /**
      * Returns the bytes by the name of their origin.
      *
-     * @param readers the consumer groups by topic number
      * @param heldBytes returns the unread and scheduled bytes of a retry or dead-letter topic
      */
-    Map<String, Long> attribute(
-            Map<Integer, Set<String>> readers, ToLongFunction<TopicSettings> heldBytes) {
-        Map<String, List<String>> topicsByGroup = topicsByGroup(readers);
+    Map<String, Long> attribute(ToLongFunction<TopicSettings> heldBytes) {
         Map<Integer, Sample> used = new HashMap<>();
         Map<String, Long> byOrigin = new HashMap<>();
         for (TopicSettings topic : state.topics()) {
             long bytes = isDerived(topic.name()) ? heldBytes.applyAsLong(topic) : 0;
             if (bytes > 0) {
-                List<String> candidates = candidates(topic.name(), topicsByGroup);
+                List<String> candidates = candidates(topic.name());
                 Map<String, Long> shares =
                         candidates.size() == 1
                                 ? Map.of(candidates.getFirst(), 1L)
@@ -71,19 +67,7 @@ final class RetryOrigins {
         return byOrigin;
     }
 
-    private Map<String, List<String>> topicsByGroup(Map<Integer, Set<String>> readers) {
-        Map<String, List<String>> byGroup = new HashMap<>();
-        for (TopicSettings topic : state.topics()) {
-            if (!isDerived(topic.name())) {
-                for (String group : readers.getOrDefault(topic.number(), Set.of())) {
-                    byGroup.computeIfAbsent(group, _ -> new ArrayList<>()).add(topic.name());
-                }
-            }
-        }
-        return byGroup;
-    }
-
-    private static List<String> candidates(String topic, Map<String, List<String>> topicsByGroup) {
+    private List<String> candidates(String topic) {
         if (Names.isPopRetryV2(topic)) {
             return List.of(topic.substring(topic.indexOf('+') + 1));
         }
@@ -91,7 +75,12 @@ final class RetryOrigins {
                 Names.isRetry(topic)
                         ? Names.groupOfRetryTopic(topic)
                         : topic.substring(Names.DEAD_LETTER_PREFIX.length());
-        return topicsByGroup.getOrDefault(group, List.of());
+        return state.offsets(group).keySet().stream()
+                .flatMap(queue -> Stream.ofNullable(state.topic((int) (queue >>> Integer.SIZE))))
+                .map(TopicSettings::name)
+                .filter(name -> !isDerived(name))
+                .distinct()
+                .toList();
     }
 
     /** Samples the first queue, which is the only one unless a consumer group asks for more. */

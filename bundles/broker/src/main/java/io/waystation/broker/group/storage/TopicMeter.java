@@ -99,7 +99,6 @@ public final class TopicMeter {
         pending.startCounting(executor);
         retries =
                 origins.attribute(
-                        groups,
                         topic ->
                                 holding(topic, groups.getOrDefault(topic.number(), Set.of()), 0)
                                         .heldBytes());
