@@ -26,7 +26,7 @@ public final class GroupAlarms implements ReplicaAlarms {
      * Maximum number of active alarms of one kind in a {@link Scope}. Further alarms of that kind
      * are not listed.
      */
-    static final int SUBJECTS_MAX = 100;
+    public static final int SUBJECTS_MAX = 100;
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupAlarms.class);
 
@@ -105,7 +105,13 @@ public final class GroupAlarms implements ReplicaAlarms {
         public void replace(String kind, List<ReplicaAlarm> alarms) {
             Set<String> keys = alarms.stream().map(ReplicaAlarm::key).collect(Collectors.toSet());
             clearIf(entry -> entry.alarm.kind().equals(kind) && !keys.contains(entry.alarm.key()));
-            alarms.forEach(this::raise);
+            // Raising takes time for each active alarm, and there may be one for every topic.
+            long room = SUBJECTS_MAX - active().filter(other -> other.kind().equals(kind)).count();
+            for (ReplicaAlarm alarm : alarms) {
+                if (raised.containsKey(alarm.key()) || room-- > 0) {
+                    raise(alarm);
+                }
+            }
         }
 
         /** Clears all alarms of this scope. */

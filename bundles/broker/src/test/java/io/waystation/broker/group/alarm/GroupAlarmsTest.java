@@ -1,14 +1,18 @@
 package io.waystation.broker.group.alarm;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.broker.group.GroupFixture;
+import io.waystation.spi.GroupName;
 import io.waystation.spi.Term;
 import io.waystation.spi.alarm.ReplicaAlarm;
+import io.waystation.spi.env.NodeClock;
 
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
+import java.util.stream.IntStream;
 
 final class GroupAlarmsTest {
     private final GroupFixture group = new GroupFixture().started();
@@ -40,6 +44,31 @@ final class GroupAlarmsTest {
         assertEquals(List.of("STATE"), kinds());
         alarms.clear("STATE", "");
         assertEquals(List.of(), kinds());
+    }
+
+    @Test
+    void replacingExaminesTheActiveAlarmsOnlyForThoseThatItLists() {
+        int[] examinations = {0};
+        NodeClock counting =
+                new NodeClock() {
+                    @Override
+                    public long wallMs() {
+                        return 0;
+                    }
+
+                    @Override
+                    public long monotonicNs() {
+                        examinations[0]++;
+                        return 0;
+                    }
+                };
+        GroupAlarms.Scope scope = new GroupAlarms(new GroupName("g"), counting).ofMaster();
+        scope.replace(
+                "MANY",
+                IntStream.range(0, 5_000)
+                        .mapToObj(i -> new ReplicaAlarm("MANY", "s" + i, 0, "text"))
+                        .toList());
+        assertTrue(examinations[0] <= 3 * GroupAlarms.SUBJECTS_MAX, examinations[0] + " times");
     }
 
     @Test
