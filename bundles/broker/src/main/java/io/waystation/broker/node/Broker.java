@@ -67,6 +67,7 @@ public final class Broker implements AutoCloseable {
     private final GroupStore store;
     private final SerialExecutor executor;
     private final SerialExecutor timers;
+    private final SerialExecutor readerLists;
     private final ReaderPool readers;
     private final GroupEngine engine;
     private final ReaderExchange topicReaders;
@@ -119,7 +120,9 @@ public final class Broker implements AutoCloseable {
             store = opened;
             executor = environment.executor(name, EXECUTOR_TASKS_MAX);
             timers = environment.executor(name + "-timers", EXECUTOR_TASKS_MAX);
-            started = List.of(executor, timers);
+            readerLists =
+                    environment.backgroundExecutor(name + "-reader-lists", EXECUTOR_TASKS_MAX);
+            started = List.of(executor, timers, readerLists);
             readers = new ReaderPool(node.threads().readers());
 
             GroupSetup setup = options.groupSetup(storeHost, new DiskUsageReader(directory));
@@ -191,7 +194,11 @@ public final class Broker implements AutoCloseable {
             masterCheck = new MasterCheck(engine.replica(), clock, executor);
             port.vip().open();
             topicReaders = node.topicReaders();
-            topicReaders.add(options.group(), engine.readers(), options.topology()::clusterGroups);
+            topicReaders.add(
+                    options.group(),
+                    engine.readers(),
+                    options.topology()::clusterGroups,
+                    readerLists);
             executor.execute(automaticTopics::poll);
             routes.start(executor);
             timers.schedule(TICK_NS, this::tick);
@@ -382,6 +389,7 @@ public final class Broker implements AutoCloseable {
         if (home != null) {
             home.close();
         }
+        readerLists.close();
         topicReaders.remove(options.group(), engine.readers());
         services.close();
         timers.close();

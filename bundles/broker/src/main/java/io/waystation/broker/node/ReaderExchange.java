@@ -11,6 +11,7 @@ import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.env.NodeClock;
+import io.waystation.spi.env.SerialExecutor;
 import io.waystation.spi.transport.ChannelListener;
 import io.waystation.spi.transport.NodeChannel;
 import io.waystation.spi.transport.NodeTransport;
@@ -57,12 +58,16 @@ public final class ReaderExchange {
         announced = new AnnouncedReaders(clock);
     }
 
-    synchronized void add(GroupName group, ReaderSync sync, Supplier<List<GroupName>> all) {
+    synchronized void add(
+            GroupName group,
+            ReaderSync sync,
+            Supplier<List<GroupName>> all,
+            SerialExecutor background) {
         groups.put(group, sync);
         if (channel == null) {
             channel = transport.open("topic-readers", new Listener());
         }
-        sync.connect(announced, new GroupPeers(group, all));
+        sync.connect(announced, new GroupPeers(group, all, background));
     }
 
     synchronized void remove(GroupName group, ReaderSync sync) {
@@ -130,10 +135,17 @@ public final class ReaderExchange {
     private final class GroupPeers implements Peers {
         private final GroupName group;
         private final Supplier<List<GroupName>> all;
+        private final SerialExecutor background;
 
-        GroupPeers(GroupName group, Supplier<List<GroupName>> all) {
+        GroupPeers(GroupName group, Supplier<List<GroupName>> all, SerialExecutor background) {
             this.group = group;
             this.all = all;
+            this.background = background;
+        }
+
+        @Override
+        public boolean runInBackground(Runnable task) {
+            return background.execute(task);
         }
 
         @Override

@@ -7,6 +7,7 @@ import io.waystation.spi.env.NodeClock;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -20,9 +21,12 @@ public final class AnnouncedReaders {
     /** How long an announcement is valid, which allows for one lost repetition. */
     static final long VALID_NS = 5 * REPEAT_NS / 2;
 
-    private final Map<GroupName, Source> sources = new HashMap<>();
+    private final Map<GroupName, Source> sources = new ConcurrentHashMap<>();
     private final NodeClock clock;
-    private long revision;
+
+    /** The group's executor reads the revisions without the lock, which a long list holds. */
+    private volatile long revision;
+
     private long prunedNs;
 
     private record Announcement(TopicReader reader, long receivedNs) {}
@@ -40,8 +44,7 @@ public final class AnnouncedReaders {
 
     private static final class Source {
         final Map<Subscription, Announcement> announcements = new HashMap<>();
-        long revision;
-        long listRevision;
+        volatile Revisions revisions = new Revisions(0, 0);
         long listNs;
     }
 
@@ -58,15 +61,18 @@ public final class AnnouncedReaders {
     public synchronized void add(GroupName group, List<TopicReader> readers, boolean isComplete) {
         long nowNs = clock.monotonicNs();
         Source source = sources.computeIfAbsent(group, _ -> new Source());
-        source.revision = ++revision;
+
         if (isComplete) {
             source.announcements.clear();
-            source.listRevision = revision;
+
             source.listNs = nowNs;
         }
         for (TopicReader reader : readers) {
             source.announcements.put(reader.subscription(), new Announcement(reader, nowNs));
         }
+        long next = revision + 1;
+        source.revisions = new Revisions(next, isComplete ? next : source.revisions.list);
+        revision = next;
         if (!isValid(prunedNs, nowNs)) {
             prunedNs = nowNs;
             for (Source each : sources.values()) {
@@ -76,13 +82,12 @@ public final class AnnouncedReaders {
     }
 
     /** Returns a number that grows with every announcement. */
-    synchronized long revision() {
+    long revision() {
         return revision;
     }
 
-    synchronized Revisions revisionsOf(GroupName group) {
-        Source source = sources.getOrDefault(group, new Source());
-        return new Revisions(source.revision, source.listRevision);
+    Revisions revisionsOf(GroupName group) {
+        return sources.getOrDefault(group, new Source()).revisions;
     }
 
     synchronized Announcements of(GroupName group) {
@@ -93,7 +98,7 @@ public final class AnnouncedReaders {
                         .filter(each -> isValid(each.receivedNs, nowNs))
                         .map(Announcement::reader)
                         .toList(),
-                isValid(source.listNs, nowNs) ? source.listRevision : 0);
+                isValid(source.listNs, nowNs) ? source.revisions.list : 0);
     }
 
     /** Returns the readers of all broker groups but one. */

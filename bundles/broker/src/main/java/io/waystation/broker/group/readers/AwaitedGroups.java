@@ -100,6 +100,9 @@ final class AwaitedGroups {
                 String message = describe(topic, String.join(", ", groups));
                 raised.add(new ReplicaAlarm(READERS_UNKNOWN, topic.name(), groups.size(), message));
             }
+            if (raised.size() == GroupAlarms.SUBJECTS_MAX) {
+                break;
+            }
         }
         alarms.ofMaster().replace(READERS_UNKNOWN, raised);
     }

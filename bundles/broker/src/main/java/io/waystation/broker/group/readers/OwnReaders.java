@@ -15,8 +15,8 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Finds the readers that a master has to announce. An instance serves one mastership, on the
- * group's executor.
+ * Finds the readers that a master has to announce. An instance serves one mastership. Its {@link
+ * #scan} runs in the background, and no other method is called meanwhile.
  */
 final class OwnReaders {
     /** A consumer that starts commits in every broker group within this time. */
@@ -29,9 +29,7 @@ final class OwnReaders {
     private static final int READERS_PER_PAUSE = 10_000;
 
     /** The readers to announce, and whether there are no others. */
-    record Due(List<TopicReader> readers, boolean isComplete) {
-        static final Due NONE = new Due(List.of(), false);
-    }
+    record Due(List<TopicReader> readers, boolean isComplete) {}
 
     private final GroupState state;
     private Map<Subscription, Long> settlesAtNs = Map.of();
@@ -40,6 +38,7 @@ final class OwnReaders {
     private long repeatNs;
     private long earliestRepeatNs;
     private int scannedTopics;
+    private boolean hasScanned;
 
     /** When the next reader settles, or the next repetition if that is earlier. */
     private long settleNs;
@@ -51,26 +50,32 @@ final class OwnReaders {
         settleNs = nowNs;
     }
 
-    /** Makes a poll return all readers as soon as the last repetition allows. */
+    /** Makes a scan return all readers as soon as the last repetition allows. */
     void repeat() {
         repeatNs = earliestRepeatNs;
+    }
+
+    /** Returns whether a scan is due, and if so counts the current state as scanned. */
+    boolean beginScan(long nowNs) {
+        boolean hasChanged =
+                state.offsetCount() != scannedOffsets
+                        || state.topics().size() != scannedTopics
+                        || nowNs - settleNs >= 0;
+        if (nowNs - repeatNs < 0 && (!hasChanged || nowNs - scannedNs < SCAN_PAUSE_NS)) {
+            return false;
+        }
+        scannedOffsets = state.offsetCount();
+        scannedTopics = state.topics().size();
+        return true;
     }
 
     /**
      * Returns the readers that are new or have just settled, or all of them if a repetition is due
      * or one has left.
      */
-    Due poll(long nowNs) {
-        boolean isRepetition = nowNs - repeatNs >= 0;
-        boolean hasChanged =
-                state.offsetCount() != scannedOffsets
-                        || state.topics().size() != scannedTopics
-                        || nowNs - settleNs >= 0;
-        if (!isRepetition && (!hasChanged || nowNs - scannedNs < SCAN_PAUSE_NS)) {
-            return Due.NONE;
-        }
+    Due scan(long nowNs) {
         Set<Subscription> all = subscriptions();
-        return scan(all, isRepetition || !all.containsAll(settlesAtNs.keySet()), nowNs);
+        return scan(all, nowNs - repeatNs >= 0 || !all.containsAll(settlesAtNs.keySet()), nowNs);
     }
 
     private Due scan(Set<Subscription> all, boolean isRepetition, long nowNs) {
@@ -81,7 +86,7 @@ final class OwnReaders {
         }
         settleNs = repeatNs;
         // The readers that an earlier master left are not starting any more.
-        long firstSeenNs = scannedOffsets < 0 ? nowNs - SETTLING_NS : nowNs;
+        long firstSeenNs = hasScanned ? nowNs : nowNs - SETTLING_NS;
         Map<Subscription, Long> next = new HashMap<>();
         List<TopicReader> due = new ArrayList<>();
         for (Subscription each : all) {
@@ -98,9 +103,8 @@ final class OwnReaders {
             }
         }
         settlesAtNs = next;
-        scannedOffsets = state.offsetCount();
+        hasScanned = true;
         scannedNs = nowNs;
-        scannedTopics = state.topics().size();
         return new Due(due, isRepetition);
     }
 

@@ -6,7 +6,8 @@ import java.util.List;
 
 /**
  * One broker group's connection to the others. The methods are called on the group's executor, and
- * must not block. Anything that they send may be lost.
+ * must not block, except for {@link #announce}, which is called in the background. Anything that
+ * they send may be lost.
  */
 public interface Peers {
     /** Returns the broker groups of the cluster. A list that lacks this group means "unknown". */
@@ -21,4 +22,15 @@ public interface Peers {
 
     /** Makes the master of a broker group {@linkplain ReaderSync#repeat list all its readers}. */
     void requestList(GroupName group);
+
+    /**
+     * Runs a long task outside the group's executor, after the earlier ones. By default it runs at
+     * once.
+     *
+     * @return false if the task will not run
+     */
+    default boolean runInBackground(Runnable task) {
+        task.run();
+        return true;
+    }
 }

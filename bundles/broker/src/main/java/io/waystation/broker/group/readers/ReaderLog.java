@@ -23,13 +23,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * Stores the announcements of the other broker groups in the log. A reader stays until a complete
  * list of its broker group lacks it, or that group is removed. An instance serves one mastership,
- * on the group's executor.
+ * on the group's executor. Lists are compared in the background, and nothing is written for their
+ * group meanwhile.
  */
 final class ReaderLog {
     /** The next tick continues. */
@@ -39,6 +41,7 @@ final class ReaderLog {
     private final ReaderState stored;
     private final BatchPipeline pipeline;
     private final AnnouncedReaders announced;
+    private final Supplier<BackgroundJob> jobs;
     private final Map<GroupName, Peer> peers = new HashMap<>();
     private final long startRevision;
 
@@ -48,6 +51,8 @@ final class ReaderLog {
     private int lastTopic;
 
     private static final class Peer {
+        final BackgroundJob comparison;
+
         /** The last topic that preceded its latest list, or that preceded the group itself. */
         int listedTopic;
 
@@ -55,7 +60,8 @@ final class ReaderLog {
         @Nullable Changes changes;
         boolean isWriting;
 
-        Peer(int listedTopic) {
+        Peer(int listedTopic, BackgroundJob comparison) {
+            this.comparison = comparison;
             this.listedTopic = listedTopic;
         }
     }
@@ -69,7 +75,13 @@ final class ReaderLog {
      *
      * @param lastTopic the topics up to this number do not wait for a group that the log lacks
      */
-    ReaderLog(GroupState state, BatchPipeline pipeline, AnnouncedReaders announced, int lastTopic) {
+    ReaderLog(
+            GroupState state,
+            BatchPipeline pipeline,
+            AnnouncedReaders announced,
+            int lastTopic,
+            Supplier<BackgroundJob> jobs) {
+        this.jobs = jobs;
         this.state = state;
         this.stored = state.readers();
         this.pipeline = pipeline;
@@ -84,12 +96,18 @@ final class ReaderLog {
         long revision = announced.revision();
         Set<GroupName> all = new HashSet<>(others);
         all.addAll(stored.listedTopics().keySet());
+        peers.forEach(
+                (group, peer) -> {
+                    if (!all.contains(group)) {
+                        peer.comparison.cancel();
+                    }
+                });
         peers.keySet().retainAll(all);
         for (GroupName group : all) {
             int listed = stored.listedTopics().getOrDefault(group, lastTopic);
             update(
                     group,
-                    peers.computeIfAbsent(group, _ -> new Peer(listed)),
+                    peers.computeIfAbsent(group, _ -> new Peer(listed, jobs.get())),
                     others.contains(group));
         }
         lastRevision = revision;
@@ -101,24 +119,40 @@ final class ReaderLog {
         if (latest.list() > lastRevision) {
             peer.listedTopic = lastTopic;
         }
-        if (peer.isWriting) {
+        if (peer.isWriting || peer.comparison.isRunning()) {
             return;
         }
-        if (!isInTopology) {
-            if (peer.changes == null || peer.changes.listedTopic != ReadersEntry.FORGOTTEN) {
-                peer.changes = compare(group, Set.of(), true, ReadersEntry.FORGOTTEN);
-            }
-            peer.comparedRevision = -1;
-        } else if (latest.any() != peer.comparedRevision) {
-            peer.changes = changesOf(group, peer);
-            peer.comparedRevision = latest.any();
-        }
-        if (peer.changes != null) {
+        if (!isInTopology
+                && (peer.changes == null || peer.changes.listedTopic != ReadersEntry.FORGOTTEN)) {
+            startComparison(
+                    group, peer, -1, () -> compare(group, Set.of(), true, ReadersEntry.FORGOTTEN));
+        } else if (isInTopology && latest.any() != peer.comparedRevision) {
+            int listed = peer.listedTopic;
+            int listedBefore = storedListedTopic(group, peer);
+            startComparison(
+                    group, peer, latest.any(), () -> changesOf(group, listed, listedBefore));
+        } else if (peer.changes != null) {
             write(group, peer, peer.changes);
         }
     }
 
-    private Changes changesOf(GroupName group, Peer peer) {
+    /** Ends the mastership. */
+    void close() {
+        peers.values().forEach(peer -> peer.comparison.cancel());
+    }
+
+    private void startComparison(
+            GroupName group, Peer peer, long revision, Supplier<Changes> comparison) {
+        peer.comparison.start(
+                comparison,
+                changes -> {
+                    peer.changes = changes;
+                    peer.comparedRevision = revision;
+                    write(group, peer, changes);
+                });
+    }
+
+    private Changes changesOf(GroupName group, int listedTopic, int storedListedTopic) {
         AnnouncedReaders.Announcements valid = announced.of(group);
         // The previous master may have stored a newer list than this node had then.
         boolean isComplete = valid.listRevision() > startRevision;
@@ -127,8 +161,7 @@ final class ReaderLog {
                         .map(TopicReader::subscription)
                         .filter(reader -> Names.isLegalGroup(reader.consumerGroup()))
                         .collect(Collectors.toSet());
-        int listed = isComplete ? peer.listedTopic : storedListedTopic(group, peer);
-        return compare(group, readers, isComplete, listed);
+        return compare(group, readers, isComplete, isComplete ? listedTopic : storedListedTopic);
     }
 
     private Changes compare(

@@ -19,6 +19,7 @@ import io.waystation.spi.env.NodeClock;
 import org.jspecify.annotations.Nullable;
 
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
@@ -30,7 +31,7 @@ import java.util.stream.IntStream;
  * Announces this broker group's readers, stores those of the other broker groups, and gives these
  * an offset at the first message of each queue here. From then on they are ordinary readers for
  * retention, lag and alarms, also after a failover. Confined to the group's executor, except where
- * noted.
+ * noted. What reads all readers runs as a {@link BackgroundJob}.
  */
 public final class ReaderSync implements GroupFeature {
     /** An announcement from before a deletion has expired after this time. */
@@ -39,6 +40,8 @@ public final class ReaderSync implements GroupFeature {
 
     /** Each reader takes a batch of its own. The next tick continues. */
     private static final int READERS_PER_TICK_MAX = 100;
+
+    private static final int EXAMINED_PER_TASK_MAX = 1_000;
 
     private final GroupName group;
     private final Parts parts;
@@ -51,6 +54,8 @@ public final class ReaderSync implements GroupFeature {
     private @Nullable ReaderLog log;
     private int lastTopicAtStart;
     private @Nullable Progress adopted;
+    private @Nullable Jobs jobs;
+    private boolean wasAtOffsetLimit;
 
     /**
      * The components of the group that the feature depends on.
@@ -69,6 +74,9 @@ public final class ReaderSync implements GroupFeature {
             BooleanSupplier storesReaders) {}
 
     private record Link(AnnouncedReaders announced, Peers peers) {}
+
+    /** The jobs of one mastership. */
+    private record Jobs(BackgroundJob announcement, BackgroundJob adoption) {}
 
     /**
      * The announcements and the topics for which nothing is left to do. A silent group repeats
@@ -105,7 +113,7 @@ public final class ReaderSync implements GroupFeature {
     @Override
     public void start() {
         own = new OwnReaders(parts.state, clock.monotonicNs());
-        log = null;
+        endJobs();
         lastTopicAtStart = parts.state.lastTopicNumber();
         adopted = null;
     }
@@ -114,6 +122,19 @@ public final class ReaderSync implements GroupFeature {
     public void stop(Refusal refusal) {
         own = null;
         awaited.clear();
+        endJobs();
+    }
+
+    private void endJobs() {
+        if (jobs != null) {
+            jobs.announcement.cancel();
+            jobs.adoption.cancel();
+            jobs = null;
+        }
+        if (log != null) {
+            log.close();
+            log = null;
+        }
     }
 
     @Override
@@ -122,18 +143,37 @@ public final class ReaderSync implements GroupFeature {
         if (current == null || own == null || !parts.recordsDeletions.getAsBoolean()) {
             return;
         }
-        if (isRepetitionRequested) {
-            isRepetitionRequested = false;
-            own.repeat();
-        }
+        Jobs running = jobs == null ? new Jobs(newJob(current), newJob(current)) : jobs;
+        jobs = running;
         long nowNs = clock.monotonicNs();
-        OwnReaders.Due due = own.poll(nowNs);
-        if (due.isComplete() || !due.readers().isEmpty()) {
-            current.peers.announce(due.readers(), due.isComplete());
+        if (!running.announcement.isRunning()) {
+            announceIfDue(own, current.peers, running.announcement, nowNs);
         }
-        adoptIfChanged(current, nowNs);
+        adoptIfChanged(current, running.adoption, nowNs);
         dispatcher.run(() -> store(current), _ -> {});
         awaited.update(current.peers, nowNs);
+    }
+
+    private BackgroundJob newJob(Link current) {
+        return new BackgroundJob(current.peers, dispatcher);
+    }
+
+    private void announceIfDue(OwnReaders readers, Peers peers, BackgroundJob job, long nowNs) {
+        if (isRepetitionRequested) {
+            isRepetitionRequested = false;
+            readers.repeat();
+        }
+        if (readers.beginScan(nowNs)) {
+            job.start(() -> announce(readers.scan(nowNs), peers, job), _ -> {});
+        }
+    }
+
+    /** Runs in the background. The list of a deposed master may be outdated. */
+    private static OwnReaders.Due announce(OwnReaders.Due due, Peers peers, BackgroundJob job) {
+        if (!job.isCancelled() && (due.isComplete() || !due.readers().isEmpty())) {
+            peers.announce(due.readers(), due.isComplete());
+        }
+        return due;
     }
 
     private void store(Link current) {
@@ -142,13 +182,17 @@ public final class ReaderSync implements GroupFeature {
             if (log == null) {
                 log =
                         new ReaderLog(
-                                parts.state, parts.pipeline, current.announced, lastTopicAtStart);
+                                parts.state,
+                                parts.pipeline,
+                                current.announced,
+                                lastTopicAtStart,
+                                () -> newJob(current));
             }
             log.update(others);
         }
     }
 
-    private void adoptIfChanged(Link current, long nowNs) {
+    private void adoptIfChanged(Link current, BackgroundJob job, long nowNs) {
         Progress now =
                 new Progress(
                         current.announced.revision(),
@@ -157,46 +201,78 @@ public final class ReaderSync implements GroupFeature {
         if (StateLimits.isAtOffsetLimit(parts.state)) {
             // Retention keeps everything meanwhile, and runs after this feature once there is room.
             adopted = null;
-        } else if (!now.equals(adopted)) {
-            dispatcher.run(() -> adopted = adopt(readers(current)) ? now : null, _ -> {});
+            wasAtOffsetLimit = true;
+        } else if (wasAtOffsetLimit && !parts.storesReaders.getAsBoolean()) {
+            // Retention knows the readers only from their offsets, so they cannot wait for a job.
+            wasAtOffsetLimit = false;
+            dispatcher.run(() -> adopt(withoutOffset(current), Integer.MAX_VALUE, 0), _ -> {});
+        } else if (!now.equals(adopted) && !job.isRunning()) {
+            job.start(() -> withoutOffset(current), readers -> adoptInSteps(job, readers, 0, now));
         }
     }
 
-    /** Returns whether each known reader is settled. One that is only in the log is. */
-    private Map<Subscription, Boolean> readers(Link current) {
-        Map<Subscription, Boolean> readers = new LinkedHashMap<>();
+    /** Returns the known readers that lack an offset in a topic of this group. Thread-safe. */
+    private Iterator<TopicReader> withoutOffset(Link current) {
+        Map<Subscription, Boolean> settled = new LinkedHashMap<>();
         for (TopicReader each : current.announced.outside(group)) {
-            readers.merge(each.subscription(), each.isSettled(), Boolean::logicalOr);
+            if (lacksOffset(each.subscription())) {
+                settled.merge(each.subscription(), each.isSettled(), Boolean::logicalOr);
+            }
         }
-        parts.state.readers().all().forEach(each -> readers.putIfAbsent(each, true));
-        return readers;
+        // A reader that is only in the log is settled.
+        parts.state
+                .readers()
+                .all()
+                .filter(this::lacksOffset)
+                .forEach(each -> settled.putIfAbsent(each, true));
+        return settled.entrySet().stream()
+                .map(each -> new TopicReader(each.getKey(), each.getValue()))
+                .iterator();
     }
 
-    /** Returns whether all readers were examined. */
-    private boolean adopt(Map<Subscription, Boolean> readers) {
-        if (readers.isEmpty()) {
-            return true;
+    private boolean lacksOffset(Subscription reader) {
+        TopicSettings topic = parts.state.topic(reader.topic());
+        return topic != null
+                && !parts.state
+                        .consumerGroupsByTopic()
+                        .getOrDefault(topic.number(), Set.of())
+                        .contains(reader.consumerGroup())
+                && Names.isLegalGroup(reader.consumerGroup());
+    }
+
+    private void adoptInSteps(
+            BackgroundJob job, Iterator<TopicReader> readers, int addedBefore, Progress progress) {
+        int added = adopt(readers, EXAMINED_PER_TASK_MAX, addedBefore);
+        // At the offset limit, readers were refused.
+        if (added < READERS_PER_TICK_MAX && !StateLimits.isAtOffsetLimit(parts.state)) {
+            if (readers.hasNext()) {
+                job.start(() -> readers, rest -> adoptInSteps(job, rest, added, progress));
+            } else {
+                adopted = progress;
+            }
         }
-        Map<Integer, Set<String>> known = parts.state.consumerGroupsByTopic();
+    }
+
+    /** Examines the next readers, and returns how many have got offsets since the tick. */
+    private int adopt(Iterator<TopicReader> readers, int examinedMax, int addedBefore) {
+        if (!readers.hasNext()) {
+            return addedBefore;
+        }
         Set<String> deletedTopics = recentlyDeleted(Deletion.OfTopic.class);
         Set<String> deletedGroups = recentlyDeleted(Deletion.OfGroup.class);
-        int added = 0;
-        for (Map.Entry<Subscription, Boolean> each : readers.entrySet()) {
-            Subscription reader = each.getKey();
+        int added = addedBefore;
+        for (int i = 0; i < examinedMax && added < READERS_PER_TICK_MAX && readers.hasNext(); i++) {
+            TopicReader next = readers.next();
+            Subscription reader = next.subscription();
             TopicSettings topic = parts.state.topic(reader.topic());
             if (topic != null
-                    && !known.getOrDefault(topic.number(), Set.of())
-                            .contains(reader.consumerGroup())
+                    && lacksOffset(reader)
                     && !deletedTopics.contains(reader.topic())
-                    && !deletedGroups.contains(reader.consumerGroup())
-                    && Names.isLegalGroup(reader.consumerGroup())) {
-                added += adopt(reader.consumerGroup(), topic, each.getValue()) ? 1 : 0;
-            }
-            if (added >= READERS_PER_TICK_MAX) {
-                return false;
+                    && !deletedGroups.contains(reader.consumerGroup())) {
+                added += adopt(reader.consumerGroup(), topic, next.isSettled()) ? 1 : 0;
             }
         }
-        return true;
+        return added;
     }
 
     /** Returns whether offsets were written. */

@@ -14,7 +14,6 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -23,8 +22,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
- * The applied {@linkplain ReadersEntry readers of the other broker groups}. Confined to the group's
- * executor, except that {@link #awaitedBy} may be called on any thread.
+ * The applied {@linkplain ReadersEntry readers of the other broker groups}. It is changed only on
+ * the group's executor, and all but {@link #count} may be read on any thread.
  */
 public final class ReaderState {
     private static final int DIGEST_LENGTH = 32;
@@ -32,7 +31,7 @@ public final class ReaderState {
     private final Map<GroupName, Integer> listedTopics = new ConcurrentHashMap<>();
 
     /** The consumer groups by broker group and topic. */
-    private final Map<GroupName, Map<String, Set<String>>> readers = new HashMap<>();
+    private final Map<GroupName, Map<String, Set<String>>> readers = new ConcurrentHashMap<>();
 
     private int count;
 
@@ -68,6 +67,11 @@ public final class ReaderState {
     /** Returns the readers of all other broker groups, once for each group that has them. */
     public Stream<Subscription> all() {
         return readers.keySet().stream().flatMap(this::of);
+    }
+
+    /** Returns the topics that have readers, once for each broker group that has them. */
+    public Stream<String> topics() {
+        return readers.values().stream().flatMap(each -> each.keySet().stream());
     }
 
     public int count() {
@@ -112,8 +116,8 @@ public final class ReaderState {
 
     private void add(GroupName source, Subscription reader) {
         Set<String> groups =
-                readers.computeIfAbsent(source, _ -> new HashMap<>())
-                        .computeIfAbsent(reader.topic(), _ -> new HashSet<>());
+                readers.computeIfAbsent(source, _ -> new ConcurrentHashMap<>())
+                        .computeIfAbsent(reader.topic(), _ -> ConcurrentHashMap.newKeySet());
         count += groups.add(reader.consumerGroup()) ? 1 : 0;
     }
 

@@ -16,15 +16,18 @@ import io.waystation.spi.GroupName;
 import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.cluster.FeatureLevel;
 
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -40,6 +43,9 @@ final class ReaderSyncTest {
 
     /** The groups that are running, each with what its node has heard. */
     private final Map<GroupFixture, AnnouncedReaders> running = new LinkedHashMap<>();
+
+    /** The tasks that wait for the background thread; null while they run at once. */
+    private @Nullable Queue<Runnable> background;
 
     private GroupFixture first = connect(start("first", new MemoryGroupStore()));
     private GroupFixture second = connect(start("second", new MemoryGroupStore()));
@@ -279,6 +285,63 @@ final class ReaderSyncTest {
         assertEquals(10, second.bodies("T", 0).size());
     }
 
+    @Test
+    void readersAreListedComparedAndSelectedOutsideTheGroupsThread() {
+        send(first, 1);
+        send(second, 1);
+        advanceMs(5_000);
+        background = new ArrayDeque<>();
+        commit(first, "g", 1);
+        advanceMs(5_000);
+        assertEquals(List.of(), running.get(second).of(FIRST).readers());
+
+        runBackground();
+        advanceMs(5_000);
+        assertEquals(1, running.get(second).of(FIRST).readers().size());
+        assertFalse(StateKeys.exists(second.store.state(), StateKeys.READER));
+        assertEquals(-1, offset(second, "g"));
+
+        runBackground();
+        assertTrue(StateKeys.exists(second.store.state(), StateKeys.READER));
+        assertEquals(0, offset(second, "g"));
+    }
+
+    @Test
+    void aDeposedMasterAnnouncesNothingThatItHadBegunToList() {
+        send(first, 1);
+        commit(first, "g", 1);
+        background = new ArrayDeque<>();
+        advanceMs(1_000);
+        first.engine.replication().detach();
+        first.executor.run();
+
+        runBackground();
+        assertEquals(0, running.get(second).revisionsOf(FIRST).any());
+    }
+
+    @Test
+    void aSettledReaderIsFoundBehindThousandsThatAreStillStarting() {
+        running.remove(first);
+        send(second, 1);
+        advanceMs(2 * MINUTE_MS);
+
+        List<TopicReader> readers =
+                IntStream.range(0, 3_000)
+                        .mapToObj(
+                                i -> new TopicReader(new Subscription("T", "g" + i), i % 100 == 0))
+                        .toList();
+        running.get(second).add(FIRST, readers, false);
+        advanceMs(1_000);
+        assertEquals(30, second.engine.view().groupsWithOffsets().size());
+    }
+
+    private void runBackground() {
+        while (!background.isEmpty()) {
+            background.remove().run();
+            running.keySet().forEach(group -> group.executor.run());
+        }
+    }
+
     private void sendAndCommitInBoth() {
         for (GroupFixture group : List.of(first, second)) {
             send(group, 1);
@@ -344,6 +407,13 @@ final class ReaderSyncTest {
                     @Override
                     public void announce(List<TopicReader> readers, boolean isComplete) {
                         running.values().forEach(node -> node.add(name, readers, isComplete));
+                    }
+
+                    @Override
+                    public boolean runInBackground(Runnable task) {
+                        return background == null
+                                ? Peers.super.runInBackground(task)
+                                : background.add(task);
                     }
 
                     @Override
