@@ -4,7 +4,6 @@ import static io.waystation.broker.group.retention.RetentionLimits.NO_TRIM;
 
 import io.waystation.broker.group.format.Deletion;
 import io.waystation.broker.group.format.Names;
-import io.waystation.broker.group.format.Subscription;
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.retention.Cutoffs.Cutoff;
 import io.waystation.broker.group.settings.PolicySettings;
@@ -22,7 +21,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * Translates the group's limits and the topic policies into {@link Cutoffs}. Used on the group's
@@ -66,7 +64,7 @@ final class PolicyCutoffs {
                             }
                         });
         long ofGroup = Math.max(pass.groupByAge, pass.groupBySize);
-        Map<Integer, Long> retries = retriesOfOwnTopics(ofGroup, byTopic);
+        Map<Integer, Long> retries = retriesOfOwnTopics(pass, ofGroup, byTopic);
         addRetriesOfOtherTopics(pass, policies, ofGroup, retries);
         retries.forEach(
                 (topic, position) -> byTopic.putIfAbsent(topic, new Cutoff(position, ofGroup)));
@@ -100,7 +98,8 @@ final class PolicyCutoffs {
      * Returns the positions that keep a consumer group's unread retries for as long as any topic
      * from which they may come, by the number of the retry topic.
      */
-    private Map<Integer, Long> retriesOfOwnTopics(long ofGroup, Map<Integer, Cutoff> byTopic) {
+    private Map<Integer, Long> retriesOfOwnTopics(
+            Pass pass, long ofGroup, Map<Integer, Cutoff> byTopic) {
         List<TopicSettings> keptLonger =
                 state.topicsWithUndeletable()
                         .filter(topic -> !Names.isDeadLetter(topic.name()))
@@ -110,14 +109,15 @@ final class PolicyCutoffs {
                                                         .readOrNot()
                                                 < ofGroup)
                         .toList();
-        Map<Integer, Set<String>> readers =
-                keptLonger.isEmpty() ? Map.of() : state.consumerGroupsByTopic();
+        Map<Integer, Set<String>> readers = state.consumerGroupsByTopic();
         Map<Integer, Long> retries = new HashMap<>();
         for (TopicSettings topic : keptLonger) {
             long position = Objects.requireNonNull(byTopic.get(topic.number())).readOrNot();
             for (String group : readers.getOrDefault(topic.number(), Set.of())) {
-                retryTopics(new Subscription(topic.name(), group))
-                        .forEach(retry -> retries.merge(retry.number(), position, Math::min));
+                pass.retryTopics.forEach(
+                        topic.name(),
+                        group,
+                        retry -> retries.merge(retry.number(), position, Math::min));
             }
         }
         return retries;
@@ -126,26 +126,23 @@ final class PolicyCutoffs {
     /** A topic that has moved to another broker group leaves its retries behind. */
     private void addRetriesOfOtherTopics(
             Pass pass, PolicySettings policies, long ofGroup, Map<Integer, Long> retries) {
-        List<Subscription> elsewhere =
-                state.readers().all().filter(each -> view.topic(each.topic()) == null).toList();
-        for (Subscription reader : elsewhere) {
-            for (TopicSettings retry : retryTopics(reader)) {
-                long position = pass.withoutMessages(policies.retentionOf(reader.topic()));
-                if (position < ofGroup && !Names.isDeadLetter(reader.topic())) {
-                    retries.merge(retry.number(), position, Math::min);
+        List<String> elsewhere =
+                state.readers()
+                        .topics()
+                        .filter(topic -> view.topic(topic) == null && !Names.isDeadLetter(topic))
+                        .distinct()
+                        .toList();
+        for (String topic : elsewhere) {
+            long position = pass.withoutMessages(policies.retentionOf(topic));
+            if (position < ofGroup) {
+                for (String group : state.readers().ofTopic(topic)) {
+                    pass.retryTopics.forEach(
+                            topic,
+                            group,
+                            retry -> retries.merge(retry.number(), position, Math::min));
                 }
             }
         }
-    }
-
-    private List<TopicSettings> retryTopics(Subscription reader) {
-        String group = reader.consumerGroup();
-        return Stream.of(
-                        Names.retryTopic(group),
-                        Names.popRetryTopic(group, reader.topic()),
-                        Names.popRetryTopicV2(group, reader.topic()))
-                .flatMap(name -> Stream.ofNullable(view.topic(name)))
-                .toList();
     }
 
     /** Returns whether the size of a topic is known. */
@@ -188,6 +185,7 @@ final class PolicyCutoffs {
     private final class Pass {
         final long groupByAge;
         final long groupBySize;
+        final RetryTopics retryTopics = new RetryTopics(view);
         private final RetentionLimits limits;
         private final Map<Long, Long> positionsByAge = new HashMap<>();
         private final Map<Integer, List<Deletion>> deletionsByTopic = new HashMap<>();

@@ -1,6 +1,7 @@
 package io.waystation.broker.group.retention;
 
 import io.waystation.broker.group.format.Names;
+import io.waystation.broker.group.format.Subscription;
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.metadata.StateLimits;
 import io.waystation.broker.group.state.GroupState;
@@ -9,7 +10,6 @@ import io.waystation.spi.WaystationException;
 import io.waystation.spi.store.GroupStore;
 import io.waystation.spi.store.QueueIndex;
 
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -60,14 +60,11 @@ final class UnreadScanner {
         }
     }
 
-    private record Subscription(String consumerGroup, String topic) {}
-
     /**
      * The consumer groups of each topic, which are collected on first use. Valid during one task.
      */
     final class Readers {
         private final Map<Integer, Set<String>> groupsByTopic = new HashMap<>();
-        private @Nullable Map<Integer, Set<String>> byTopic;
 
         /** Returns the offset before which all readers have consumed a queue. */
         long firstUnread(TopicSettings topic, int id) {
@@ -89,14 +86,12 @@ final class UnreadScanner {
         }
 
         private Set<String> collect(TopicSettings topic) {
-            if (byTopic == null) {
-                byTopic = state.consumerGroupsByTopic();
-            }
+
             // The trace topic needs no consumer group, because its records are only queried by key.
             boolean needsNoGroup =
                     topic.name().equals(Names.TRACE_TOPIC) || isTrackedByHold.test(topic.name());
             Set<String> groups = state.readers().ofTopic(topic.name());
-            groups.addAll(byTopic.getOrDefault(topic.number(), Set.of()));
+            groups.addAll(state.consumerGroupsByTopic().getOrDefault(topic.number(), Set.of()));
             if ((groups.isEmpty() && !needsNoGroup)
                     || StateLimits.isAtOffsetLimit(state)
                     || !state.readers().awaitedBy(topic).isEmpty()) {
@@ -190,7 +185,8 @@ final class UnreadScanner {
         }
         List<Unread.Backlog> backlogs = new ArrayList<>();
         counts.forEach(
-                (of, count) -> backlogs.add(new Unread.Backlog(of.consumerGroup, of.topic, count)));
+                (of, count) ->
+                        backlogs.add(new Unread.Backlog(of.consumerGroup(), of.topic(), count)));
         return new Unread(total, backlogs);
     }
 
@@ -205,7 +201,7 @@ final class UnreadScanner {
                         long messages = queue.messagesBetween(offset, end);
                         if (messages > 0) {
                             counts.merge(
-                                    new Subscription(group, queue.topic.name()),
+                                    new Subscription(queue.topic.name(), group),
                                     messages,
                                     Long::sum);
                         }
