@@ -11,10 +11,13 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Stream;
 
 /**
  * The applied {@linkplain Deletion deletions}. It is changed only on the group's executor, and may
@@ -24,6 +27,14 @@ public final class DeletionState {
 
     private final NavigableMap<Long, Deletion> byId = new ConcurrentSkipListMap<>();
     private final Map<Integer, TopicSettings> topics = new ConcurrentHashMap<>();
+
+    /** The ids of the deletions that hold {@link #topics}, by name. Each list is newest first. */
+    private final Map<String, List<Long>> idsByTopic = new ConcurrentHashMap<>();
+
+    /** Returns the ids of the deletions from which a topic can be undeleted, newest first. */
+    List<Long> idsOfTopic(String name) {
+        return idsByTopic.getOrDefault(name, List.of());
+    }
 
     /** Returns the deletions by id, which is the order in which they happened. */
     public NavigableMap<Long, Deletion> all() {
@@ -67,13 +78,22 @@ public final class DeletionState {
             forgetTopic(previous);
         } else {
             topics.put(topic.number(), topic);
+            idsByTopic.put(
+                    topic.name(),
+                    Stream.concat(Stream.of(deletion.id()), idsOfTopic(topic.name()).stream())
+                            .distinct()
+                            .sorted(Comparator.reverseOrder())
+                            .toList());
         }
     }
 
     private void forgetTopic(@Nullable Deletion deletion) {
         TopicSettings topic = deletion == null ? null : deletion.deletedTopic();
-        if (topic != null) {
+        if (deletion != null && topic != null) {
             topics.remove(topic.number());
+            List<Long> rest =
+                    idsOfTopic(topic.name()).stream().filter(id -> id != deletion.id()).toList();
+            idsByTopic.compute(topic.name(), (_, _) -> rest.isEmpty() ? null : rest);
         }
     }
 }

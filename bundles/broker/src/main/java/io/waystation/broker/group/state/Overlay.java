@@ -279,9 +279,7 @@ public final class Overlay {
         if (open != null) {
             return open;
         }
-        return Stream.concat(
-                        deletions.keys().stream(),
-                        state.deletions().all().descendingKeySet().stream())
+        return Stream.concat(deletions.keys().stream(), state.deletions().idsOfTopic(name).stream())
                 .map(this::deletion)
                 .flatMap(
                         deletion ->
