@@ -82,6 +82,19 @@ final class Limits {
 
     @Command(
             mixinStandardHelpOptions = true,
+            description =
+                    "The latency of another topic's sends while delayed messages that are due at"
+                        + " one time are cancelled.")
+    int cancel(
+            @Option(names = "--timers", defaultValue = "1000000") int timers,
+            @Option(names = "--cancels", defaultValue = "1000") int cancels)
+            throws Exception {
+        new CancelRun(timers, cancels).run();
+        return 0;
+    }
+
+    @Command(
+            mixinStandardHelpOptions = true,
             description = "The cost of metrics scrapes and 10,000 idle connections.")
     int overhead(@Option(names = "--seconds", defaultValue = "8") int seconds) throws Exception {
         new OverheadRun(Duration.ofSeconds(seconds)).run();
