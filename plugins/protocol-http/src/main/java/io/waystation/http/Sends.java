@@ -5,7 +5,7 @@ import static io.waystation.http.Operations.TIMEOUT_MS;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import io.waystation.spi.protocol.ProtocolException;
-import io.waystation.spi.protocol.topic.SendResult;
+import io.waystation.spi.protocol.topic.Sent;
 import io.waystation.spi.protocol.topic.TopicMessage;
 import io.waystation.spi.protocol.topic.TopicProducer;
 
@@ -89,9 +89,9 @@ record Sends(TopicProducer producer, String topic) {
     }
 
     private CompletableFuture<Map<String, Object>> send(TopicMessage message) {
-        return producer.send(message, TIMEOUT_MS)
+        return producer.submit(message, TIMEOUT_MS)
                 .toCompletableFuture()
-                .thenApply(result -> describe(message, result));
+                .thenApply(sent -> describe(message, sent));
     }
 
     private CompletableFuture<Map<String, Object>> sendAfter(
@@ -106,14 +106,14 @@ record Sends(TopicProducer producer, String topic) {
                 .thenCompose(_ -> send(message));
     }
 
-    private static Map<String, Object> describe(TopicMessage message, SendResult result) {
+    private static Map<String, Object> describe(TopicMessage message, Sent sent) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("id", message.id());
-        if (result.isRepeat()) {
+        if (sent.isRepeat()) {
             fields.put("repeat", true);
         }
-        if (!result.recallHandle().isEmpty()) {
-            fields.put("handle", result.recallHandle());
+        if (!sent.result().recallHandle().isEmpty()) {
+            fields.put("handle", sent.result().recallHandle());
         }
         return fields;
     }

@@ -84,7 +84,7 @@ final class Limits {
             mixinStandardHelpOptions = true,
             description =
                     "The latency of another topic's sends while delayed messages that are due at"
-                        + " one time are cancelled.")
+                            + " one time are cancelled.")
     int cancel(
             @Option(names = "--timers", defaultValue = "1000000") int timers,
             @Option(names = "--cancels", defaultValue = "1000") int cancels)

@@ -181,7 +181,7 @@ final class TopicOwnerConsoleTest {
 
         signIn(true);
         browser.go("/topics/details?name=orders-keyed");
-        browser.seeText("#repeat-count", "49");
+        browser.seeText("#repeats", "49");
         browser.seeText("#alarm-REPEAT_DIFFERS", "the key '<b>order-1</b>'");
         browser.picture("topic-repeats");
         browser.go("/groups/details?name=orders-typist");

@@ -5,6 +5,7 @@ import io.waystation.spi.GroupName;
 import io.waystation.spi.protocol.ProtocolException;
 import io.waystation.spi.protocol.ProtocolException.Reason;
 import io.waystation.spi.protocol.topic.SendResult;
+import io.waystation.spi.protocol.topic.Sent;
 import io.waystation.spi.protocol.topic.TopicMessage;
 import io.waystation.spi.protocol.topic.TopicProducer;
 import io.waystation.spi.protocol.topic.TransactionCheck;
@@ -80,12 +81,20 @@ final class Producer implements TopicProducer {
 
     @Override
     public CompletionStage<SendResult> send(TopicMessage message, long timeoutMs) {
+        return session.run(
+                "send", () -> new Send(message, false, timeoutMs).start().thenApply(Sent::result));
+    }
+
+    @Override
+    public CompletionStage<Sent> submit(TopicMessage message, long timeoutMs) {
         return session.run("send", () -> new Send(message, false, timeoutMs).start());
     }
 
     @Override
     public CompletionStage<SendResult> prepare(TopicMessage message, long timeoutMs) {
-        return session.run("prepare", () -> new Send(message, true, timeoutMs).start());
+        return session.run(
+                "prepare",
+                () -> new Send(message, true, timeoutMs).start().thenApply(Sent::result));
     }
 
     @Override
@@ -180,7 +189,7 @@ final class Producer implements TopicProducer {
             }
         }
 
-        CompletableFuture<SendResult> start() {
+        CompletableFuture<Sent> start() {
             MemoryShare memory = links.caller().memory();
             long bytes = (long) SEND_BYTES + message.body().remaining() + properties.remaining();
             if (!memory.reserveRequestBytes(bytes)) {
@@ -190,7 +199,7 @@ final class Producer implements TopicProducer {
                     .whenComplete((_, _) -> memory.reserveRequestBytes(-bytes));
         }
 
-        private CompletableFuture<SendResult> attempt() {
+        private CompletableFuture<Sent> attempt() {
             Routes.Target target =
                     links.routes().target(message.topic(), message.messageGroup(), key, failed);
             failed = target.group();
@@ -234,7 +243,7 @@ final class Producer implements TopicProducer {
                     .withBody(Unpooled.wrappedBuffer(message.body().duplicate()));
         }
 
-        private SendResult result(GroupName group, SendResponseHeader header) {
+        private Sent result(GroupName group, SendResponseHeader header) {
             String transactionId =
                     isHalf
                             ? new TransactionId(
@@ -243,10 +252,9 @@ final class Producer implements TopicProducer {
                                                     .physicalOffset())
                                     .encode()
                             : "";
-            return new SendResult(
-                    header.queueOffset(),
-                    Objects.requireNonNullElse(header.recallHandle(), ""),
-                    transactionId,
+            String recallHandle = Objects.requireNonNullElse(header.recallHandle(), "");
+            return new Sent(
+                    new SendResult(header.queueOffset(), recallHandle, transactionId),
                     header.isRepeat(0));
         }
     }

@@ -17,7 +17,6 @@ import java.util.Map;
  * @param sendQueueBytes the size of the send requests that are waiting to be written
  * @param latencyHistogram the encoded histogram of send latencies; empty if it is not reported
  * @param rateLimits the counts of each rate limit, by {@code RateLimit.key}
- * @param repeatsTotal the total number of messages acknowledged, but not stored, as repeats
  */
 public record ReplicaStatistics(
         double inPerSecond,
@@ -30,36 +29,7 @@ public record ReplicaStatistics(
         double outTotal,
         double sendQueueBytes,
         String latencyHistogram,
-        Map<String, RateLimitCounts> rateLimits,
-        double repeatsTotal) {
-    /** Creates the measurements of a replica without repeats. */
-    public ReplicaStatistics(
-            double inPerSecond,
-            double outPerSecond,
-            double storedTotal,
-            double diskRatio,
-            double heapRatio,
-            double latencyMs,
-            double inTotal,
-            double outTotal,
-            double sendQueueBytes,
-            String latencyHistogram,
-            Map<String, RateLimitCounts> rateLimits) {
-        this(
-                inPerSecond,
-                outPerSecond,
-                storedTotal,
-                diskRatio,
-                heapRatio,
-                latencyMs,
-                inTotal,
-                outTotal,
-                sendQueueBytes,
-                latencyHistogram,
-                rateLimits,
-                0);
-    }
-
+        Map<String, RateLimitCounts> rateLimits) {
     /** Creates the measurements of a replica without rate limits. */
     public ReplicaStatistics(
             double inPerSecond,

@@ -50,8 +50,7 @@ record StatusDecoder(Map<String, String> table) {
                 first("msgGetTotalTodayNow"),
                 first("waitingSendBytes"),
                 text("sendLatencyUs"),
-                RateLimitCounts.listIn(table),
-                first(PREFIX + "repeats"));
+                RateLimitCounts.listIn(table));
     }
 
     private List<Client> clients() {

@@ -1,6 +1,6 @@
 /** The typed form of the status that a broker reports. */
 @Export
-@Version("0.3.0")
+@Version("0.2.0")
 @NullMarked
 package io.waystation.spi.status;
 

@@ -228,7 +228,7 @@ final class DiskWatchdog implements NodeAlarmSource, ChannelListener, AutoClosea
                                 task.isEmpty() ? "" : "It is running " + task + ". ",
                                 isWithdrawn
                                         ? "The node has withdrawn from replication and elections"
-                                              + " until the stall ends."
+                                                + " until the stall ends."
                                         : "No healthy node can take over.",
                                 isDisk
                                         ? "Check the disk."

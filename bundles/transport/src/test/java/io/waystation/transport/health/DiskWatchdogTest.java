@@ -112,7 +112,7 @@ class DiskWatchdogTest {
                 alarm.message()
                         .contains(
                                 "It is running DiskWatchdogTest.alarmDuringATask >"
-                                    + " BlockedTask.await."),
+                                        + " BlockedTask.await."),
                 alarm.message());
         assertTrue(n1.isWithdrawn());
 

@@ -18,6 +18,7 @@ final class TopicFigures extends Div {
     private static final long serialVersionUID = 1;
 
     private final Div problems = new Div();
+    private final Div repeats = new Div();
     private final Figures figures = new Figures();
     private final Span flow = figures.figure("flow", "topics.sends");
     private final Span rate = figures.figure("rate", "overview.in");
@@ -25,7 +26,7 @@ final class TopicFigures extends Div {
     private final Span bytes = figures.figure("bytes", "storage.bytes");
     private final Span scheduled = figures.figure("scheduled-count", "topics.scheduled");
     private final Span half = figures.figure("half-count", "topics.half");
-    private final Span repeats = figures.figure("repeat-count", "topics.repeats");
+
     private final Span newest = figures.figure("newest", "topics.lastMessage");
 
     private enum Flow {
@@ -46,7 +47,8 @@ final class TopicFigures extends Div {
         setWidthFull();
         problems.setId("refusals");
         problems.addClassName("problem");
-        add(problems, figures);
+        repeats.setId("repeats");
+        add(problems, figures, repeats);
     }
 
     void show(Topic topic, TopicSummary summary, Load load, long newestMs) {
@@ -59,7 +61,9 @@ final class TopicFigures extends Div {
         bytes.setText(bound + Formats.bytes(summary.bytes()));
         scheduled.setText(bound + Formats.number(summary.scheduled()));
         half.setText(bound + Formats.number(summary.half()));
-        repeats.setText(bound + Formats.number(summary.repeats()));
+        repeats.setText(
+                getTranslation("topics.repeats", bound + Formats.number(summary.repeats())));
+        repeats.setVisible(summary.repeats() > 0 || topic.duplicateWindowSeconds() > 0);
         newest.setText(Formats.time(newestMs));
         problems.removeAll();
         for (TopicSummary.Refusal each : summary.refusals()) {

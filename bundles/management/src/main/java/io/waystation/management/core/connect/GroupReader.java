@@ -11,7 +11,6 @@ import io.waystation.management.core.state.Controller;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.replication.GroupOptions;
-import io.waystation.spi.status.BrokerStatus;
 import io.waystation.wire.body.BrokerData;
 
 import org.jspecify.annotations.Nullable;
@@ -135,9 +134,7 @@ public final class GroupReader {
                         : queryReplicas(admin, address, Admin::brokerRuntime);
         Map<String, String> relayed =
                 relay == null || !direct.node().isEmpty() ? Map.of() : relay.status(group, address);
-        return relayed.isEmpty()
-                ? direct
-                : new ReplicaFacts(address, BrokerStatus.decode(relayed), Map.of(), true);
+        return relayed.isEmpty() ? direct : ReplicaFacts.relayed(address, relayed);
     }
 
     /**

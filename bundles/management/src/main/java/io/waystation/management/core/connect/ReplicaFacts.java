@@ -17,9 +17,14 @@ import java.util.stream.Stream;
  *
  * @param refusals why access control refuses the clients in the status, by client id
  * @param isRelayed whether its node supplied the status, because its client port did not respond
+ * @param repeats the messages that it has acknowledged as repeats since its node started
  */
 public record ReplicaFacts(
-        String address, BrokerStatus status, Map<String, Text> refusals, boolean isRelayed) {
+        String address,
+        BrokerStatus status,
+        Map<String, Text> refusals,
+        boolean isRelayed,
+        long repeats) {
 
     /** The status of a replica that does not respond. */
     public static final ReplicaFacts NONE = new ReplicaFacts("", Map.of());
@@ -29,7 +34,21 @@ public record ReplicaFacts(
      * information.
      */
     public ReplicaFacts(String address, Map<String, String> table) {
-        this(address, BrokerStatus.decode(table), BrokerStatus.decodeRefusals(table), false);
+        this(
+                address,
+                BrokerStatus.decode(table),
+                BrokerStatus.decodeRefusals(table),
+                false,
+                repeatsIn(table));
+    }
+
+    static ReplicaFacts relayed(String address, Map<String, String> table) {
+        return new ReplicaFacts(
+                address, BrokerStatus.decode(table), Map.of(), true, repeatsIn(table));
+    }
+
+    private static long repeatsIn(Map<String, String> table) {
+        return Long.parseLong(table.getOrDefault("waystation.repeats", "0"));
     }
 
     public String node() {

@@ -276,7 +276,7 @@ public final class Monitoring {
         ReplicaStatistics statistics = facts.statistics();
         values.set(Metric.MESSAGES_IN_TOTAL, group, statistics.inTotal());
         values.set(Metric.MESSAGES_OUT_TOTAL, group, statistics.outTotal());
-        values.set(Metric.REPEATS_TOTAL, group, statistics.repeatsTotal());
+        values.set(Metric.REPEATS_TOTAL, group, (double) facts.repeats());
         values.set(Metric.SEND_QUEUE_BYTES, group, statistics.sendQueueBytes());
         values.set(Metric.DISK_USED_RATIO, group, statistics.diskRatio());
         QuotaMetrics.add(values, group, statistics.rateLimits());

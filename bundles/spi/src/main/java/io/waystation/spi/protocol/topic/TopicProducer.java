@@ -34,6 +34,11 @@ public interface TopicProducer {
      */
     CompletionStage<SendResult> send(TopicMessage message, long timeoutMs);
 
+    /** Like {@link #send}, but also reports whether the message was a repeat. */
+    default CompletionStage<Sent> submit(TopicMessage message, long timeoutMs) {
+        return send(message, timeoutMs).thenApply(result -> new Sent(result, false));
+    }
+
     /** Like {@link #send}, but consumers see the message only once its transaction is committed. */
     CompletionStage<SendResult> prepare(TopicMessage message, long timeoutMs);
 
