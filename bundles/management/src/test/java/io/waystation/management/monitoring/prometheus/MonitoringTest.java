@@ -6,11 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.management.core.connect.GroupReader;
 import io.waystation.management.core.connect.ReplicaFacts;
+import io.waystation.management.monitoring.alert.Alarm;
+import io.waystation.management.monitoring.alert.AlarmType;
 import io.waystation.management.monitoring.metrics.Measure;
 import io.waystation.management.monitoring.metrics.Series;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.time.Instant;
 import java.time.InstantSource;
@@ -22,6 +26,7 @@ class MonitoringTest {
     private static final long NOW_MS = 1_000_000;
 
     private boolean areRolesRunning = true;
+    private List<Alarm> alarms = List.of();
     private final Monitoring monitoring =
             new Monitoring(
                     "n2",
@@ -51,6 +56,28 @@ class MonitoringTest {
         assertNotReady("stopping");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"DISK_STALLED", "THREAD_STALLED"})
+    void isNotReadyWhileItsOwnNodeHasStalled(String alarm) {
+        for (String node : List.of("n1", "n2")) {
+            alarms =
+                    List.of(
+                            new Alarm(
+                                    alarm,
+                                    AlarmType.Severity.ERROR,
+                                    "NODE",
+                                    node,
+                                    0,
+                                    NOW_MS,
+                                    "",
+                                    ""));
+            sample(NOW_MS, "g", "master", "n1,n2");
+            assertEquals(
+                    node.equals("n2"),
+                    monitoring.notReadyReason().orElse("").endsWith("has stalled"));
+        }
+    }
+
     @Test
     void exportsItsOwnReplicaAndForgetsDeletedGroups() {
         sample(NOW_MS, "deleted", "master", "n1");
@@ -62,6 +89,7 @@ class MonitoringTest {
         assertFalse(text.contains("\"deleted\""));
 """
 waystation_messages_in_total{broker_group="g"} 70.0
+waystation_repeats_total{broker_group="g"} 49.0
 waystation_replication_lag_bytes{broker_group="g"} 30.0
 waystation_group_in_sync_replicas{broker_group="g"} 1.0
 waystation_send_latency_seconds_bucket{broker_group="g",le="0.001"} 2
@@ -91,7 +119,7 @@ waystation_consumer_lag_messages{consumer_group="billing"} 5.0
                         facts,
                         Map.of(new Series(Measure.BACKLOG, "billing"), 5.0),
                         0,
-                        List.of()));
+                        alarms));
     }
 
     private static ReplicaFacts replica(String node, String role, String inSync, String count) {
@@ -108,6 +136,8 @@ waystation_consumer_lag_messages{consumer_group="billing"} 5.0
                         count,
                         "msgPutTotalTodayNow",
                         count,
+                        "waystation.repeats",
+                        "49",
                         "waystation.sendLatencyUs",
                         "500000 1000 2 Infinity 1"));
     }
