@@ -114,13 +114,13 @@ final class JmsOperationTest {
             String rates = " \\d+\\.\\d \\d+\\.\\d ";
             assertTrue(
                     shown.matches(
-                            ".* ENQUEUED DEQUEUED DROPPED EVICTED PRICES 0 0"
+                            ".* ENQUEUED DEQUEUED DROPPED EVICTED REPEATS PRICES 0 0"
                                     + rates
                                     + "0 0 0 "
                                     + sent
                                     + " "
                                     + sent
-                                    + " 0 0"),
+                                    + " 0 0 0"),
                     shown);
         }
     }

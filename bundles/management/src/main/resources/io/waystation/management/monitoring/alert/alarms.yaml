@@ -1009,7 +1009,7 @@
     remedy: Give each message its own deduplication key, and send the dropped ones again.
   zh:
     title: 不同的消息使用了同一个键
-    message: "主题 {subject} 的去重窗口丢弃了一条键相同但消息体不同的消息：{detail}"
+    message: "去重窗口丢弃了一条键相同但消息体不同的消息：{detail}"
     remedy: 请为每条消息使用各自的去重键，并重新发送被丢弃的消息。
   page: topics/details?name={subject}
   manual: tasks/duplicates.md#see-what-was-dropped
@@ -1026,7 +1026,7 @@
     remedy: Give each message its own deduplication key, and send the dropped ones again.
   zh:
     title: 不同的 JMS 消息使用了同一个键
-    message: "{subject} 的去重窗口丢弃了一条键相同但消息体不同的消息：{detail}"
+    message: "去重窗口丢弃了一条键相同但消息体不同的消息：{detail}"
     remedy: 请为每条消息使用各自的去重键，并重新发送被丢弃的消息。
   page: jms
   manual: tasks/duplicates.md#see-what-was-dropped
@@ -1043,7 +1043,7 @@
     remedy: If that was a mistake, correct the filter, and reset the group to the time in the message.
   zh:
     title: 消费组更改了过滤条件
-    message: "消费组 {subject} 的过滤条件已更改：{detail}"
+    message: "消费组的过滤条件已更改：{detail}"
     remedy: 若属误操作，请更正过滤条件，并将消费组重置到消息中给出的时间。
   page: groups/details?name={subject}
   manual: tasks/http.md#filters
