@@ -129,6 +129,10 @@ public final class RawClient implements AutoCloseable {
         return response;
     }
 
+    void sendOneWay(String topic, String body, String properties) {
+        sendOneWay(sendRequest(topic, 0, body.getBytes(StandardCharsets.UTF_8), properties, false));
+    }
+
     void sendOneWay(RemotingCommand request) {
         channel.sendOneWay(request);
     }

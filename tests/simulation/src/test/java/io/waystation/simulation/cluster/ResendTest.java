@@ -87,17 +87,21 @@ class ResendTest {
     @Test
     void anIdMatchesOnlyItsNewestMessage(@TempDir Path directory) throws Exception {
         String other = properties("UNIQ_KEY", "other");
+        String third = properties("UNIQ_KEY", "third");
         try (ThreeBrokers brokers = new ThreeBrokers(directory, SyncStrategy::new)) {
             try (RawClient client = connect(brokers)) {
                 client.send(TOPIC, "on", properties());
                 client.send(TOPIC, "off", properties());
                 client.send(TOPIC, "ON", other);
+                client.send(TOPIC, "up", third);
             }
             brokers.kill(brokers.awaitSettled());
             try (RawClient client = connect(brokers)) {
-                assertEquals(3, RawClient.offset(client.send(TOPIC, "on", properties())));
-                assertEquals(4, RawClient.offset(client.send(TOPIC, "OFF", other)));
-                assertEquals(5, RawClient.offset(client.send(TOPIC, "ON", other)));
+                assertEquals(4, RawClient.offset(client.send(TOPIC, "on", properties())));
+                assertEquals(5, RawClient.offset(client.send(TOPIC, "OFF", other)));
+                assertEquals(6, RawClient.offset(client.send(TOPIC, "ON", other)));
+                client.sendOneWay(TOPIC, "down", third);
+                assertEquals(8, RawClient.offset(client.send(TOPIC, "up", third)));
             }
         }
     }

@@ -112,6 +112,16 @@ final class DuplicateWindowTest {
     }
 
     @Test
+    void aOneWaySendIsARepeatOnlyByItsKey() {
+        broker.ok(keyed("a", "id", "key"));
+        broker.sendOneWay(keyed("a", "id", "key"));
+        broker.ok(plain("ON", "switch"));
+        IntStream.range(0, 20).forEach(_ -> broker.sendOneWay(plain("ON", "switch")));
+        broker.ok(plain("last", "other"));
+        assertEquals(23, stored());
+    }
+
+    @Test
     void eachSendOfASeededMixIsStoredOrReportedAsARepeat() {
         Random random = new Random(1);
         Set<String> keys = new HashSet<>();

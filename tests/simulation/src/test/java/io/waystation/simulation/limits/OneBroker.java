@@ -225,6 +225,10 @@ public final class OneBroker implements AutoCloseable {
                 .thenApply(response -> response.withBody(response.bodyBytes()));
     }
 
+    void sendOneWay(RemotingCommand request) {
+        connection.sendOneWay(request);
+    }
+
     RemotingCommand expect(int code, RemotingCommand request) {
         RemotingCommand response = call(request);
         assertEquals(code, response.code(), response.remark());

@@ -79,6 +79,10 @@ final class PendingSend extends SendCommand {
         respond();
     }
 
+    boolean isOneWay() {
+        return origin.request.isOneWay();
+    }
+
     /** Stores only the new messages, and reports the originals of the others. */
     void divide(Division parts) {
         storeOnly(parts.fresh());

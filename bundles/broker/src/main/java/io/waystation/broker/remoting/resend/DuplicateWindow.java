@@ -83,16 +83,24 @@ final class DuplicateWindow {
         recent = new RecentKeys(uncheckedUntilMs, clock::wallMs);
     }
 
-    /** Returns null if a copy of one of the messages is still being stored. */
-    @Nullable Division divide(TopicSettings topic, List<MessageDraft> drafts) {
+    /**
+     * Returns null if a copy of one of the messages is still being stored.
+     *
+     * @param isOneWay true if no client retries the send, so that only a key can make a repeat
+     */
+    @Nullable Division divide(TopicSettings topic, List<MessageDraft> drafts, boolean isOneWay) {
         claims.releaseApplied();
         Map<Long, Claim> claimed = HashMap.newHashMap(drafts.size());
         List<@Nullable Identity> identities = new ArrayList<>(drafts.size());
         for (MessageDraft draft : drafts) {
             Identity identity = identify(topic.name(), draft);
-            identities.add(identity);
+            boolean isExempt = identity != null && isOneWay && !identity.isKey;
+            identities.add(isExempt ? null : identity);
             if (identity != null && !claimed.containsKey(identity.indexHash)) {
-                Claim claim = claims.claim(identity.indexHash, identity.fingerprint());
+                Claim claim =
+                        isExempt
+                                ? claims.join(identity.indexHash)
+                                : claims.claim(identity.indexHash, identity.fingerprint());
                 if (claim == Claim.REFUSED) {
                     claims.release(claimed.keySet(), 0, false);
                     return null;

@@ -114,7 +114,7 @@ public final class SendDeduplicator {
      *
      * @return null if an earlier copy of a message is still being stored; call again later
      */
-    public @Nullable Division divide(String topic, List<MessageDraft> messages) {
+    public @Nullable Division divide(String topic, List<MessageDraft> messages, boolean isOneWay) {
         TopicSettings settings = view.topic(topic);
         if (settings == null) {
             Division allNew = new Division((_, _) -> {});
@@ -122,7 +122,7 @@ public final class SendDeduplicator {
             return allNew;
         }
         DuplicateWindow current = window;
-        return (current == null ? openWindow() : current).divide(settings, messages);
+        return (current == null ? openWindow() : current).divide(settings, messages, isOneWay);
     }
 
     private synchronized DuplicateWindow openWindow() {
@@ -173,8 +173,7 @@ public final class SendDeduplicator {
     private @Nullable RemotingCommand firstResponse(
             RemotingCommand request, SendRequestHeader header) {
         Election last = election;
-        // One-way sends are never retried.
-        if (last == null || clock.monotonicNs() - last.untilNs >= 0 || request.isOneWay()) {
+        if (last == null || clock.monotonicNs() - last.untilNs >= 0) {
             return null;
         }
         TopicSettings topic = view.topic(header.topic());
@@ -197,7 +196,8 @@ public final class SendDeduplicator {
         if (first == null) {
             return null;
         }
-        List<String> ids = identicalIds(topic, first, messages);
+        // One-way sends are never retried.
+        List<String> ids = request.isOneWay() ? List.of() : identicalIds(topic, first, messages);
         if (ids.size() < messages.size()) {
             last.reused.add(keyHash);
             return null;
