@@ -69,9 +69,17 @@ public final class MessageCodec {
                 .with(JmsField.CORRELATION_ID, message.getJMSCorrelationID())
                 .with(JmsField.TYPE, message.getJMSType())
                 .with(JmsField.PROPERTIES, properties.isEmpty() ? null : properties)
-                .with(JmsField.NEVER_REPEAT, unless(false, message.cameFrom(destination)))
                 .with(JmsField.BODY_TYPE, message.bodyType())
                 .with(JmsField.BODY, message.encodeBody());
+    }
+
+    /** Addresses a message's envelope to one part of its destination, and returns the envelope. */
+    public static JmsFields address(JmsFields envelope, Message message, JmsAddress target) {
+        boolean isSentBack =
+                message instanceof WaystationMessage
+                        && ((WaystationMessage) message).cameFrom(target);
+        return envelope.with(JmsField.DESTINATION, target)
+                .with(JmsField.NEVER_REPEAT, unless(false, isSentBack));
     }
 
     private static <T> @Nullable T unless(T defaultValue, T value) {
@@ -80,7 +88,10 @@ public final class MessageCodec {
 
     /** Decodes an envelope that contains the complete body into a read-only message. */
     public Message decode(
-            JmsFields envelope, int deliveryCount, JmsExceptions.Action onAcknowledge) {
+            JmsFields envelope,
+            @Nullable JmsAddress readFrom,
+            int deliveryCount,
+            JmsExceptions.Action onAcknowledge) {
         WaystationMessage message = decodeBody(envelope);
         JmsAddress replyTo = envelope.find(JmsField.REPLY_TO);
         message.setJMSDestination(Destinations.of(envelope.get(JmsField.DESTINATION), deleter));
@@ -99,7 +110,7 @@ public final class MessageCodec {
         message.setJMSRedelivered(deliveryCount > 1);
         message.properties().putAll(envelope.get(JmsField.PROPERTIES, Collections.emptyMap()));
         message.properties().put(DELIVERY_COUNT, deliveryCount);
-        message.markReceived(envelope.get(JmsField.DESTINATION), onAcknowledge);
+        message.markReceived(envelope.get(JmsField.DESTINATION), readFrom, onAcknowledge);
         return message;
     }
 

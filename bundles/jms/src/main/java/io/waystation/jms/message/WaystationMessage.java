@@ -45,15 +45,19 @@ public class WaystationMessage implements Message {
     private boolean bodyReadOnly;
     private JmsExceptions.Action acknowledgement = () -> {};
     private @Nullable JmsAddress origin;
+    private @Nullable JmsAddress source;
 
     /**
      * Marks the message as received: makes it read-only, and registers the action that {@link
      * #acknowledge} runs.
      *
      * @param sentTo the destination to which the message was originally sent
+     * @param readFrom the destination of its consumer or browser; null for a connection consumer
      */
-    final void markReceived(JmsAddress sentTo, JmsExceptions.Action onAcknowledge) {
+    final void markReceived(
+            JmsAddress sentTo, @Nullable JmsAddress readFrom, JmsExceptions.Action onAcknowledge) {
         origin = sentTo;
+        source = readFrom;
         propertiesReadOnly = true;
         bodyReadOnly = true;
         acknowledgement = onAcknowledge;
@@ -61,7 +65,7 @@ public class WaystationMessage implements Message {
 
     /** Returns whether sending this message would return it to where it came from. */
     final boolean cameFrom(JmsAddress address) {
-        return address.equals(origin);
+        return address.equals(origin) || address.equals(source);
     }
 
     final Map<String, @Nullable Object> properties() {

@@ -276,7 +276,9 @@ final class Dispatcher {
         try {
             Message message =
                     connection.reader.readDelivered(
-                            active.delivery, session.acknowledgement(active.delivery));
+                            active.delivery,
+                            active.consumer == null ? null : active.consumer.address,
+                            session.acknowledgement(active.delivery));
             if (message == null) {
                 return;
             }

@@ -32,7 +32,8 @@ final class MessageReader {
     }
 
     /** Returns a delivered message, or null if it has expired or the broker has requeued it. */
-    @Nullable Message readDelivered(JmsFields delivery, JmsExceptions.Action onAcknowledge)
+    @Nullable Message readDelivered(
+            JmsFields delivery, @Nullable JmsAddress source, JmsExceptions.Action onAcknowledge)
             throws JMSException {
         long id = delivery.get(JmsField.DELIVERY_ID);
         long expiration = delivery.get(JmsField.EXPIRATION, 0L);
@@ -43,6 +44,7 @@ final class MessageReader {
                 message =
                         read(
                                 delivery,
+                                source,
                                 new JmsFields().with(JmsField.DELIVERY_ID, id),
                                 onAcknowledge);
             }
@@ -62,6 +64,7 @@ final class MessageReader {
     @Nullable Message readBrowsed(JmsFields item, JmsAddress queue) throws JMSException {
         return read(
                 item,
+                queue,
                 new JmsFields()
                         .with(JmsField.DESTINATION, queue)
                         .with(JmsField.CURSOR, item.get(JmsField.CURSOR)),
@@ -69,7 +72,10 @@ final class MessageReader {
     }
 
     private @Nullable Message read(
-            JmsFields item, JmsFields chunkRequest, JmsExceptions.Action onAcknowledge)
+            JmsFields item,
+            @Nullable JmsAddress source,
+            JmsFields chunkRequest,
+            JmsExceptions.Action onAcknowledge)
             throws JMSException {
         JmsFields envelope = JmsFields.decode(item.get(JmsField.MESSAGE));
         if (envelope.has(JmsField.UPLOAD)) {
@@ -83,7 +89,7 @@ final class MessageReader {
                 throw e;
             }
         }
-        return codec.decode(envelope, item.get(JmsField.DELIVERY_COUNT), onAcknowledge);
+        return codec.decode(envelope, source, item.get(JmsField.DELIVERY_COUNT), onAcknowledge);
     }
 
     private byte[] download(JmsFields chunkRequest, int length) throws JMSException {

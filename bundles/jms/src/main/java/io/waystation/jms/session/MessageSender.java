@@ -71,13 +71,13 @@ final class MessageSender {
         JmsExceptions.Action confirmation = () -> {};
         int pendingBytes = body.length;
         if (body.length > JmsProtocol.CHUNK_BYTES_MAX / targets.size()) {
-            sendInChunks(envelope, body, targets);
+            sendInChunks(message, envelope, body, targets);
         } else {
             List<byte[]> copies = new ArrayList<>(targets.size());
             for (JmsAddress target : targets) {
                 copies.add(
                         encode(
-                                envelope.with(JmsField.DESTINATION, target),
+                                MessageCodec.address(envelope, message, target),
                                 body.length,
                                 targets.size()));
             }
@@ -147,7 +147,8 @@ final class MessageSender {
     }
 
     /** Uploads the body for each target, and then sends all envelopes in one request. */
-    private void sendInChunks(JmsFields envelope, byte[] body, List<JmsAddress> targets)
+    private void sendInChunks(
+            Message message, JmsFields envelope, byte[] body, List<JmsAddress> targets)
             throws JMSException {
         envelope.with(JmsField.BODY, null).with(JmsField.BODY_LENGTH, body.length);
         List<byte[]> copies = new ArrayList<>();
@@ -155,7 +156,7 @@ final class MessageSender {
         try {
             for (JmsAddress target : targets) {
                 long number = link.nextNumber();
-                envelope.with(JmsField.DESTINATION, target).with(JmsField.UPLOAD, number);
+                MessageCodec.address(envelope, message, target).with(JmsField.UPLOAD, number);
                 copies.add(encode(envelope, 0, targets.size()));
                 JmsFields upload =
                         new JmsFields()

@@ -3,6 +3,7 @@ package io.waystation.jms.session;
 import io.waystation.jms.link.BrokerLink;
 import io.waystation.jms.link.Mutex;
 import io.waystation.jms.link.Request;
+import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsField;
 import io.waystation.wire.jms.JmsFields;
 import io.waystation.wire.jms.JmsOperation;
@@ -38,6 +39,7 @@ public final class WaystationConsumer implements QueueReceiver, TopicSubscriber,
     private static final long SILENCE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(3);
 
     final PrefetchBuffer buffer;
+    final JmsAddress address;
     private final WaystationSession session;
     private final WaystationConnection connection;
     private final BrokerLink link;
@@ -57,7 +59,8 @@ public final class WaystationConsumer implements QueueReceiver, TopicSubscriber,
         link = connection.link;
         dispatcher = session.dispatcher;
         number = link.nextNumber();
-        destination = connection.destinations.resolve(definition.get(JmsField.DESTINATION));
+        address = definition.get(JmsField.DESTINATION);
+        destination = connection.destinations.resolve(address);
         selector = definition.find(JmsField.SELECTOR);
         noLocal = definition.is(JmsField.NO_LOCAL);
         buffer =
@@ -146,7 +149,7 @@ public final class WaystationConsumer implements QueueReceiver, TopicSubscriber,
                 }
                 Message message =
                         connection.reader.readDelivered(
-                                active.delivery, session.acknowledgement(active.delivery));
+                                active.delivery, address, session.acknowledgement(active.delivery));
                 if (message != null) {
                     T result = extract(extractor, message, active.delivery);
                     if (session.work.addReceived(active.delivery, active.isLastBuffered)) {

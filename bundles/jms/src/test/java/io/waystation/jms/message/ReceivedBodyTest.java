@@ -90,7 +90,7 @@ class ReceivedBodyTest {
         assertArrayEquals(
                 new byte[] {1},
                 new MessageCodec(ClassAllowList.ALL, address -> {})
-                        .decode(envelope, 1, () -> {})
+                        .decode(envelope, JmsAddress.queue("q"), 1, () -> {})
                         .getBody(byte[].class));
     }
 

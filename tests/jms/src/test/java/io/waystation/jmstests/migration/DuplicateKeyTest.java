@@ -4,6 +4,7 @@ import io.waystation.jmstests.Peer;
 import io.waystation.wire.jms.JmsSetting;
 
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -15,6 +16,11 @@ import javax.jms.Session;
 
 /** Tests applications that send a received message back to a queue with a duplicate window. */
 class DuplicateKeyTest extends MigrationFixture {
+    @Override
+    protected String options() {
+        return "vendorSyntax=true";
+    }
+
     @BeforeEach
     void setWindow() {
         peerDiffers(Peer.ARTEMIS, "drops the message");
@@ -50,5 +56,48 @@ class DuplicateKeyTest extends MigrationFixture {
 
         session.createProducer(orders).send(order);
         expect(consumer);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 1 << 20})
+    void onlyThePartOfACompositeThatAMessageCameFromIsExempt(int length) throws Exception {
+        waystationOnly("the window is Waystation's");
+        String orders = name + ".ORDERS";
+        String audit = name + ".AUDIT";
+        MessageConsumer consumer = session.createConsumer(session.createQueue(orders));
+        send(orders, keyed("x".repeat(length)));
+
+        send(audit + "," + orders, next(consumer));
+        send(orders + "," + audit, next(consumer));
+
+        next(consumer);
+        MessageConsumer auditor = session.createConsumer(session.createQueue(audit));
+        next(auditor);
+        expect(auditor);
+    }
+
+    @Test
+    void aMessageIsSentBackToAQueueThatItWasNotAddressedTo() throws Exception {
+        waystationOnly("the window is Waystation's");
+        String queue = "Consumer.a.VirtualTopic." + name;
+        configure(queue, JmsSetting.DUPLICATE_WINDOW_MS, 600_000L);
+        MessageConsumer consumer = session.createConsumer(session.createQueue(queue));
+        send(queue, keyed("direct"));
+        next(consumer);
+        session.createProducer(session.createTopic("VirtualTopic." + name)).send(keyed("routed"));
+
+        send(queue, next(consumer));
+
+        expect(consumer, "routed");
+    }
+
+    private Message keyed(String text) throws Exception {
+        Message message = session.createTextMessage(text);
+        message.setStringProperty("_AMQ_DUPL_ID", "4711");
+        return message;
+    }
+
+    private void send(String queue, Message message) throws Exception {
+        session.createProducer(session.createQueue(queue)).send(message);
     }
 }

@@ -47,10 +47,14 @@ abstract class MigrationFixture extends JmsFixture {
 
     /** Sets a policy for this test's destinations, unless it runs on a peer. */
     final void configure(JmsSetting setting, Object value) {
+        configure(name + ".>", setting, value);
+    }
+
+    final void configure(String pattern, JmsSetting setting, Object value) {
         if (Peer.selected().isPresent()) {
             return;
         }
-        Map<String, Object> policy = Map.of("pattern", name + ".>", setting.key(), value);
+        Map<String, Object> policy = Map.of("pattern", pattern, setting.key(), value);
         try (Waystation client =
                 Waystation.connect(
                         ClientOptions.of(TestCluster.shared().cluster().nameServers()))) {
