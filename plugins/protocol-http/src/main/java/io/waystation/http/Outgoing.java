@@ -7,6 +7,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.StringJoiner;
+import java.util.TreeMap;
 import java.util.UUID;
 
 /**
@@ -25,6 +27,9 @@ record Outgoing(
     static final String DEDUPLICATION_KEY = "DEDUPLICATION_KEY";
     static final String CONTENT_TYPE = "CONTENT_TYPE";
     static final String CONTENT_ENCODING = "CONTENT_ENCODING";
+    static final List<String> TRACE_HEADERS = List.of("traceparent", "tracestate");
+
+    private static final String ARTEMIS_KEY = "_AMQ_DUPL_ID";
 
     Outgoing {
         if (keys.stream().anyMatch(key -> key.isEmpty() || key.contains(" "))) {
@@ -57,24 +62,40 @@ record Outgoing(
                 properties);
     }
 
+    /** Returns the key by which a broker recognizes a repeat, or an empty string. */
+    static String deduplicationKey(Map<String, String> properties) {
+        return properties.getOrDefault(DEDUPLICATION_KEY, properties.getOrDefault(ARTEMIS_KEY, ""));
+    }
+
     /**
      * A repeat that a window drops needs the id of its original. Where nothing is dropped, only
-     * true repeats may share an id, because consumers recognize duplicates by it.
+     * true repeats may share an id, because consumers recognize duplicates by it, and a
+     * cancellation finds its message by it.
      */
     private UUID id(String topic, boolean isStoredOnce) {
-        String key = properties.getOrDefault(DEDUPLICATION_KEY, "");
+        String key = deduplicationKey(properties);
         if (key.isEmpty()) {
             return UUID.randomUUID();
         }
-        byte[] name = (topic + " " + key).getBytes(StandardCharsets.UTF_8);
         if (isStoredOnce) {
-            return UUID.nameUUIDFromBytes(name);
+            return UUID.nameUUIDFromBytes((topic + " " + key).getBytes(StandardCharsets.UTF_8));
         }
+        byte[] attributes = attributes(topic).getBytes(StandardCharsets.UTF_8);
         return UUID.nameUUIDFromBytes(
-                ByteBuffer.allocate(Integer.BYTES + name.length + body.remaining())
-                        .putInt(name.length)
-                        .put(name)
+                ByteBuffer.allocate(Integer.BYTES + attributes.length + body.remaining())
+                        .putInt(attributes.length)
+                        .put(attributes)
                         .put(body.duplicate())
                         .array());
+    }
+
+    /** Joins what a retry keeps, with a separator that no valid message contains. */
+    private String attributes(String topic) {
+        StringJoiner all = new StringJoiner("\u0001");
+        all.add(topic).add(tag).add(String.join(" ", keys)).add(orderingKey);
+        Map<String, String> sorted = new TreeMap<>(properties);
+        TRACE_HEADERS.forEach(sorted::remove);
+        sorted.forEach((name, value) -> all.add(name).add(value));
+        return all.toString();
     }
 }

@@ -10,12 +10,12 @@ import io.waystation.spi.protocol.topic.TopicMessage;
 import io.waystation.spi.protocol.topic.TopicProducer;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
 
 /** The requests of a topic's producers. Confined to the connection's thread. */
 record Sends(TopicProducer producer, String topic) {
@@ -55,15 +55,17 @@ record Sends(TopicProducer producer, String topic) {
         for (JsonNode entry : BatchBody.entries(request.body())) {
             messages.add(checked(entry, messages.size() + 1, request));
         }
-        Map<String, CompletableFuture<Map<String, Object>>> lastByOrderingKey = new HashMap<>();
         List<CompletableFuture<Map<String, Object>>> results = new ArrayList<>();
         for (TopicMessage message : messages) {
-            CompletableFuture<Map<String, Object>> previous =
-                    lastByOrderingKey.get(message.messageGroup());
-            results.add(previous == null ? send(message) : sendAfter(previous, message));
-            if (!message.messageGroup().isEmpty()) {
-                lastByOrderingKey.put(message.messageGroup(), results.getLast());
-            }
+            CompletableFuture<?>[] earlier =
+                    IntStream.range(0, results.size())
+                            .filter(i -> mustFollow(message, messages.get(i)))
+                            .mapToObj(results::get)
+                            .toArray(CompletableFuture[]::new);
+            results.add(
+                    earlier.length == 0
+                            ? send(message)
+                            : sendAfter(CompletableFuture.allOf(earlier), message));
         }
         return CompletableFuture.allOf(results.toArray(CompletableFuture[]::new))
                 .handle((_, _) -> combine(results));
@@ -94,14 +96,26 @@ record Sends(TopicProducer producer, String topic) {
                 .thenApply(result -> describe(message, result));
     }
 
+    /** Concurrent sends can overtake each other, and a window keeps whichever arrives first. */
+    private static boolean mustFollow(TopicMessage message, TopicMessage earlier) {
+        return isShared(message.messageGroup(), earlier.messageGroup())
+                || isShared(
+                        Outgoing.deduplicationKey(message.properties()),
+                        Outgoing.deduplicationKey(earlier.properties()));
+    }
+
+    private static boolean isShared(String key, String other) {
+        return !key.isEmpty() && key.equals(other);
+    }
+
     private CompletableFuture<Map<String, Object>> sendAfter(
-            CompletableFuture<Map<String, Object>> previous, TopicMessage message) {
+            CompletableFuture<Void> previous, TopicMessage message) {
         return previous.exceptionally(
                         _ -> {
                             throw new ProtocolException(
                                     ProtocolException.Reason.UNAVAILABLE,
-                                    "not sent, because an earlier message with its ordering key has"
-                                            + " failed");
+                                    "not sent, because an earlier message with its ordering key or"
+                                            + " deduplication key has failed");
                         })
                 .thenCompose(_ -> send(message));
     }
@@ -148,8 +162,7 @@ record Sends(TopicProducer producer, String topic) {
     }
 
     private static void copyTraceHeaders(Request request, Map<String, String> properties) {
-        List.of("traceparent", "tracestate")
-                .forEach(name -> copyHeader(request, name, name, properties));
+        Outgoing.TRACE_HEADERS.forEach(name -> copyHeader(request, name, name, properties));
     }
 
     private static void copyHeader(

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 /** Converts between the SPI's messages and the properties and flags of stored ones. Stateless. */
 final class Messages {
     private static final String TRACE_CONTEXT = "TRACE_CONTEXT";
-    private static final String START_DELIVER_TIME = "__STARTDELIVERTIME";
+    static final String START_DELIVER_TIME = "__STARTDELIVERTIME";
     private static final int LZ4 = 0x100;
     private static final int ZSTD = 0x200;
     private static final int ZLIB = 0x300;

@@ -71,6 +71,10 @@ final class Producer implements TopicProducer {
             throw Failures.invalid(
                     "the properties have more than " + CHECKED_PROPERTY_BYTES_MAX + " bytes");
         }
+        if (message.properties().containsKey(Messages.START_DELIVER_TIME)) {
+            throw Failures.invalid(
+                    "give a delay instead of the property " + Messages.START_DELIVER_TIME);
+        }
         if (message.deliverAtMs() - System.currentTimeMillis()
                 > TimeUnit.DAYS.toMillis(node.delayDaysMax())) {
             throw Failures.invalid(

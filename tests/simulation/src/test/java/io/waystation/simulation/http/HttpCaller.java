@@ -12,11 +12,15 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 
 /** An application's requests to one node's HTTP port. */
-record HttpCaller(int port) {
+record HttpCaller(int port, HttpClient client) {
     static final ObjectMapper JSON = new ObjectMapper();
 
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+    HttpCaller(int port) {
+        this(port, HTTP);
+    }
 
     record Result(int status, JsonNode json) {
         JsonNode ok() {
@@ -54,7 +58,7 @@ record HttpCaller(int port) {
             request.headers(headers);
         }
         HttpResponse<String> response =
-                HTTP.send(request.build(), HttpResponse.BodyHandlers.ofString());
+                client.send(request.build(), HttpResponse.BodyHandlers.ofString());
         return new Result(response.statusCode(), JSON.readTree(response.body()));
     }
 }

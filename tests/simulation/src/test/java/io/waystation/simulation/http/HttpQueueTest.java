@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 
 import io.waystation.http.HttpProtocol;
 import io.waystation.simulation.gateway.Gateways;
+import io.waystation.spi.route.TopicRoute;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.net.http.HttpClient;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +28,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Tests batches, cancellations, backlogs and the routes that describe the service. */
 @Execution(ExecutionMode.CONCURRENT)
@@ -39,6 +42,8 @@ final class HttpQueueTest {
     static void start(@TempDir Path directory) throws Exception {
         node = new Gateways(directory, 1, "http", HttpProtocol::new, Map.of());
         http = new HttpCaller(node.port(0));
+        // The first call creates the account, which concurrent tests must not attempt together.
+        node.administrator();
         for (String topic : List.of("ordered", "refused", "settled", "delayed", "described")) {
             node.createTopic(topic, 2);
         }
@@ -92,6 +97,7 @@ final class HttpQueueTest {
                 "{'body':'a','properties':[]}",
                 "{'body':'a','properties':{'TAGS':'t'}}",
                 "{'body':'a','properties':{'n':1}}",
+                "{'body':'a','properties':{'__STARTDELIVERTIME':'x'}}",
                 "{'body':'\\ud800'}",
                 "{'body':'a','tag':'LONG'}"
             })
@@ -182,6 +188,58 @@ final class HttpQueueTest {
                 http.call("POST", cancel.replace("delayed", "described"), "").error());
     }
 
+    /** A handle consists of the id and the delivery time, which a batch's messages can share. */
+    @Test
+    void onlyIdenticalMessagesShareAnId() throws Exception {
+        node.createTopic("reminders", 1);
+        String entries =
+                Stream.of(
+                                "'tag':''",
+                                "'tag':'sms'",
+                                "'keys':['sms']",
+                                "'orderingKey':'sms'",
+                                "'properties':{'to':'a'}",
+                                "'properties':{'to':'b'}",
+                                "'properties':{'traceparent':'retry','to':'b'}")
+                        .map(
+                                each ->
+                                        "{'body':'due','deduplicationKey':'k','delaySeconds':3600,"
+                                                + each
+                                                + "}")
+                        .collect(Collectors.joining(","));
+
+        List<String> ids =
+                http.post("/topics/reminders/batch", batch(entries)).findValuesAsText("id");
+
+        assertEquals(List.of(0, 1, 2, 3, 4, 5, 5), ids.stream().map(ids::indexOf).toList());
+    }
+
+    @Test
+    void theFirstMessageOfABatchWithAKeyIsTheOriginal() throws Exception {
+        createWithWindow("first");
+        String entries =
+                IntStream.range(0, 4)
+                        .mapToObj(i -> "{'deduplicationKey':'k','body':'" + i + "'}")
+                        .collect(Collectors.joining(","));
+
+        // The sends of a new connection wait together for its link to the master.
+        try (HttpClient fresh =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+            new HttpCaller(node.port(0), fresh).post("/topics/first/batch", batch(entries));
+        }
+
+        assertEquals(
+                List.of("0"),
+                http.post("/topics/first/groups/g/receive?max=4").findValuesAsText("body"));
+    }
+
+    @Test
+    void aRepeatByTheKeyOfArtemisHasTheIdOfItsOriginal() throws Exception {
+        createWithWindow("artemis");
+        String send = "/topics/artemis/messages?property._AMQ_DUPL_ID=k";
+        assertEquals(http.post(send, "m").path("id"), http.post(send, "m").path("id"));
+    }
+
     /** Each route's error for an unknown parameter lists the parameters that it has. */
     @Test
     void theDescriptionHasTheParametersOfEachRoute() throws Exception {
@@ -234,6 +292,16 @@ final class HttpQueueTest {
                             .path("unknownBrokerGroups")
                             .toString());
         }
+    }
+
+    private static void createWithWindow(String topic) throws Exception {
+        node.createTopic(topic, 1);
+        node.administrator().post("/topics/" + topic, Map.of("duplicateWindowSeconds", 600));
+        node.await(
+                "the window in the route",
+                () ->
+                        node.routes().queues(topic).values().stream()
+                                .anyMatch(TopicRoute::hasDuplicateWindow));
     }
 
     private static int backlog(String topic) throws Exception {
