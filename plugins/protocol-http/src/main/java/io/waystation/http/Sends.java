@@ -133,7 +133,7 @@ record Sends(TopicProducer producer, String topic) {
     }
 
     /** A client that reads only the status must not take a partial failure for a success. */
-    private static Response combine(List<CompletableFuture<Map<String, Object>>> results) {
+    static Response combine(List<CompletableFuture<Map<String, Object>>> results) {
         List<Throwable> failures =
                 results.stream()
                         .filter(CompletableFuture::isCompletedExceptionally)

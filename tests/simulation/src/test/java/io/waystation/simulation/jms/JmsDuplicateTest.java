@@ -137,6 +137,22 @@ final class JmsDuplicateTest {
     }
 
     @Test
+    void aPurgeOfTooMuchToExamineForgetsAllKeys() {
+        String large = "x".repeat(900_000);
+        List<String> keys = List.of("k", "l", "m", "n");
+        // A search that finds nothing at first continues in larger slices.
+        keys.forEach(_ -> client.send(message(queue("orders.a"), large)));
+        keys.forEach(key -> client.send(keyed("orders.a", large, key)));
+        client.transfer(
+                JmsCommand.PURGE,
+                fields(DESTINATION, queue("orders.a"))
+                        .with(JmsField.SELECTOR, "_AMQ_DUPL_ID IS NOT NULL"));
+        keys.forEach(key -> client.send(keyed("orders.a", key, key)));
+        List<String> bodies = client.consume(client.open(queue("orders.a")));
+        assertEquals(keys, bodies.subList(keys.size(), bodies.size()));
+    }
+
+    @Test
     void aPurgeForgetsTheKeysOfItsQueue() {
         client.send(keyed("orders.a", "purged", "k"), keyed("orders.b", "kept", "k"));
         client.transfer(JmsCommand.PURGE, fields(DESTINATION, queue("orders.a")));
