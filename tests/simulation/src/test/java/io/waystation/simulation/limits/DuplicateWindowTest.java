@@ -121,6 +121,16 @@ final class DuplicateWindowTest {
         assertEquals(23, stored());
     }
 
+    /** The client sent OFF one-way before the last ON, but it has not arrived yet. */
+    @Test
+    void aSendIsNoRetryOfAOneWaySend() {
+        Stream.of("ON", "OFF").forEach(body -> broker.ok(plain(body, "switch")));
+        broker.sendOneWay(plain("ON", "switch"));
+        broker.await("the one-way send", () -> stored() == 3);
+        broker.ok(plain("ON", "switch"));
+        assertEquals(4, stored());
+    }
+
     @Test
     void eachSendOfASeededMixIsStoredOrReportedAsARepeat() {
         Random random = new Random(1);

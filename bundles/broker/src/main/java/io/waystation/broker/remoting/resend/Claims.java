@@ -15,8 +15,6 @@ final class Claims {
     /** A write that was rolled back leaves a position that an idle log never reaches. */
     private static final long UNWRITTEN_NS_MAX = TimeUnit.SECONDS.toNanos(10);
 
-    private static final long NO_CONTENT = Long.MIN_VALUE;
-
     private final Map<Long, Held> held = new ConcurrentHashMap<>();
     private final Queue<Ended> unapplied = new ConcurrentLinkedQueue<>();
     private final LongSupplier appliedPosition;
@@ -63,16 +61,6 @@ final class Claims {
                 return Claim.AFTER_ANOTHER;
             }
         }
-    }
-
-    /** Claims a key for a message that neither repeats another nor is repeated. Never refused. */
-    Claim join(long key) {
-        Held now =
-                held.merge(
-                        key,
-                        new Held(NO_CONTENT, 1),
-                        (other, _) -> new Held(NO_CONTENT, other.sends + 1));
-        return now.sends == 1 ? Claim.ONLY : Claim.AFTER_ANOTHER;
     }
 
     /**

@@ -22,6 +22,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
  * Finds the messages of a send that a topic has stored within its duplicate window. The key index
@@ -33,6 +34,11 @@ final class DuplicateWindow {
     private static final String INDEX_PREFIX = " ";
 
     private static final long MS_PER_S = 1_000;
+
+    private static final int ONE_WAY_IDS_MAX = 1 << 14;
+
+    /** The hashes of recent one-way sends' ids. Each replaces the one in its slot. */
+    private final AtomicLongArray oneWayIds = new AtomicLongArray(ONE_WAY_IDS_MAX);
 
     private final StoredCopies copies;
     private final NodeClock clock;
@@ -94,13 +100,12 @@ final class DuplicateWindow {
         List<@Nullable Identity> identities = new ArrayList<>(drafts.size());
         for (MessageDraft draft : drafts) {
             Identity identity = identify(topic.name(), draft);
-            boolean isExempt = identity != null && isOneWay && !identity.isKey;
-            identities.add(isExempt ? null : identity);
+            if (identity != null && !identity.isKey && isSentOneWay(identity.indexHash, isOneWay)) {
+                identity = null;
+            }
+            identities.add(identity);
             if (identity != null && !claimed.containsKey(identity.indexHash)) {
-                Claim claim =
-                        isExempt
-                                ? claims.join(identity.indexHash)
-                                : claims.claim(identity.indexHash, identity.fingerprint());
+                Claim claim = claims.claim(identity.indexHash, identity.fingerprint());
                 if (claim == Claim.REFUSED) {
                     claims.release(claimed.keySet(), 0, false);
                     return null;
@@ -132,6 +137,18 @@ final class DuplicateWindow {
             throw e;
         }
         return division;
+    }
+
+    /**
+     * Returns whether this or a recent send of an id is one-way. RocketMQ's client lets other sends
+     * overtake those, so the id's newest message says nothing about a retry.
+     */
+    private boolean isSentOneWay(long idHash, boolean isOneWay) {
+        int slot = Math.floorMod(idHash, ONE_WAY_IDS_MAX);
+        if (isOneWay) {
+            oneWayIds.set(slot, idHash);
+        }
+        return isOneWay || oneWayIds.get(slot) == idHash;
     }
 
     /**
