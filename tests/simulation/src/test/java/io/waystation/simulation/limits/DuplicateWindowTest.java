@@ -112,6 +112,26 @@ final class DuplicateWindowTest {
     }
 
     @Test
+    void aOneWaySendIsARepeatOnlyByItsKey() {
+        broker.ok(keyed("a", "id", "key"));
+        broker.sendOneWay(keyed("a", "id", "key"));
+        broker.ok(plain("ON", "switch"));
+        IntStream.range(0, 20).forEach(_ -> broker.sendOneWay(plain("ON", "switch")));
+        broker.ok(plain("last", "other"));
+        assertEquals(23, stored());
+    }
+
+    /** The client sent OFF one-way before the last ON, but it has not arrived yet. */
+    @Test
+    void aSendIsNoRetryOfAOneWaySend() {
+        Stream.of("ON", "OFF").forEach(body -> broker.ok(plain(body, "switch")));
+        broker.sendOneWay(plain("ON", "switch"));
+        broker.await("the one-way send", () -> stored() == 3);
+        broker.ok(plain("ON", "switch"));
+        assertEquals(4, stored());
+    }
+
+    @Test
     void eachSendOfASeededMixIsStoredOrReportedAsARepeat() {
         Random random = new Random(1);
         Set<String> keys = new HashSet<>();

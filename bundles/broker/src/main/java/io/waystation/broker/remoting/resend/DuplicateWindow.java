@@ -22,6 +22,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
  * Finds the messages of a send that a topic has stored within its duplicate window. The key index
@@ -33,6 +34,11 @@ final class DuplicateWindow {
     private static final String INDEX_PREFIX = " ";
 
     private static final long MS_PER_S = 1_000;
+
+    private static final int ONE_WAY_IDS_MAX = 1 << 14;
+
+    /** The hashes of recent one-way sends' ids. Each replaces the one in its slot. */
+    private final AtomicLongArray oneWayIds = new AtomicLongArray(ONE_WAY_IDS_MAX);
 
     private final StoredCopies copies;
     private final NodeClock clock;
@@ -83,13 +89,20 @@ final class DuplicateWindow {
         recent = new RecentKeys(uncheckedUntilMs, clock::wallMs);
     }
 
-    /** Returns null if a copy of one of the messages is still being stored. */
-    @Nullable Division divide(TopicSettings topic, List<MessageDraft> drafts) {
+    /**
+     * Returns null if a copy of one of the messages is still being stored.
+     *
+     * @param isOneWay true if no client retries the send, so that only a key can make a repeat
+     */
+    @Nullable Division divide(TopicSettings topic, List<MessageDraft> drafts, boolean isOneWay) {
         claims.releaseApplied();
         Map<Long, Claim> claimed = HashMap.newHashMap(drafts.size());
         List<@Nullable Identity> identities = new ArrayList<>(drafts.size());
         for (MessageDraft draft : drafts) {
             Identity identity = identify(topic.name(), draft);
+            if (identity != null && !identity.isKey && isSentOneWay(identity.indexHash, isOneWay)) {
+                identity = null;
+            }
             identities.add(identity);
             if (identity != null && !claimed.containsKey(identity.indexHash)) {
                 Claim claim = claims.claim(identity.indexHash, identity.fingerprint());
@@ -124,6 +137,18 @@ final class DuplicateWindow {
             throw e;
         }
         return division;
+    }
+
+    /**
+     * Returns whether this or a recent send of an id is one-way. RocketMQ's client lets other sends
+     * overtake those, so the id's newest message says nothing about a retry.
+     */
+    private boolean isSentOneWay(long idHash, boolean isOneWay) {
+        int slot = Math.floorMod(idHash, ONE_WAY_IDS_MAX);
+        if (isOneWay) {
+            oneWayIds.set(slot, idHash);
+        }
+        return isOneWay || oneWayIds.get(slot) == idHash;
     }
 
     /**
