@@ -3,9 +3,13 @@ package io.waystation.simulation.limits;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
+import io.waystation.spi.GroupName;
+import io.waystation.spi.route.BrokerRoute;
+import io.waystation.spi.route.TopicRoute;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
 import io.waystation.wire.ResponseCode;
+import io.waystation.wire.Serialization;
 import io.waystation.wire.header.SendResponseHeader;
 import io.waystation.wire.message.BatchBody;
 
@@ -99,6 +103,45 @@ final class DuplicateWindowTest {
                 50,
                 copies.stream().map(each -> each.join().requiredText("msgId")).distinct().count());
         assertEquals(50, stored());
+    }
+
+    @Test
+    void inSeveralBrokerGroupsOnlyAnIdThatIsNeverReusedMakesARepeat() {
+        GroupName other = new GroupName("other");
+        BrokerRoute master = broker.routes().replicas(new GroupName("broker-a")).iterator().next();
+        broker.routes()
+                .publish(
+                        new BrokerRoute(
+                                master.cluster(),
+                                other,
+                                master.node(),
+                                master.zone(),
+                                0,
+                                master.address(),
+                                master.term()));
+        broker.routes()
+                .publishTopics(other, master.term(), List.of(new TopicRoute(TOPIC, 1, 1, 6, 0)));
+        broker.await("both groups", () -> broker.routes().queues(TOPIC).size() == 2);
+
+        // The OFF between them has gone to the other group.
+        Stream.of("ON", "ON").forEach(body -> broker.ok(plain(body, "switch")));
+        assertEquals(2, stored());
+
+        for (int attempt = 0; attempt < 2; attempt++) {
+            broker.ok(
+                    RemotingCommand.request(RequestCode.SEND_MESSAGE_V2, Serialization.BINARY)
+                            .add("a", "waystation-client")
+                            .add("b", TOPIC)
+                            .add("c", "TBW102")
+                            .add("d", 1)
+                            .add("e", 0)
+                            .add("f", 0)
+                            .add("g", 1)
+                            .add("h", 0)
+                            .add("i", "UNIQ_KEY\1unique\2")
+                            .withBody(new byte[1]));
+        }
+        assertEquals(3, stored());
     }
 
     @Test

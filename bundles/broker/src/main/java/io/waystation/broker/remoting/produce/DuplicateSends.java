@@ -25,7 +25,7 @@ record DuplicateSends(SendDeduplicator deduplicator, MasterQueries master, Seria
     private void attempt(PendingSend send, Consumer<PendingSend> store, int attempts) {
         Division division;
         try {
-            division = deduplicator.divide(send.topic(), send.messages(), send.isOneWay());
+            division = deduplicator.divide(send.topic(), send.messages(), send.hasAmbiguousIds());
         } catch (RuntimeException e) {
             send.refused(new Refusal(Refusal.Reason.BUSY, "failed to check for duplicates: " + e));
             return;

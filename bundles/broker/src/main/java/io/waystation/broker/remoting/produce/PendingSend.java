@@ -5,6 +5,7 @@ import io.waystation.broker.group.command.Refusal;
 import io.waystation.broker.group.format.MessageDraft;
 import io.waystation.broker.group.format.Names;
 import io.waystation.broker.group.produce.SendCommand;
+import io.waystation.broker.limits.ClientCompatibility;
 import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.Refusals;
 import io.waystation.broker.remoting.resend.Division;
@@ -79,8 +80,16 @@ final class PendingSend extends SendCommand {
         respond();
     }
 
-    boolean isOneWay() {
-        return origin.request.isOneWay();
+    /**
+     * Returns whether a message with this send's id and content could be another one than its
+     * original. No client retries a one-way send. RocketMQ's clients keep the id of a reused
+     * message object, and spread its sends over the topic's broker groups, so no single group knows
+     * the id's newest message.
+     */
+    boolean hasAmbiguousIds() {
+        return origin.request.isOneWay()
+                || (!ClientCompatibility.isOwnClient(origin.request)
+                        && origin.context.routes().queues(topic()).size() > 1);
     }
 
     /** Stores only the new messages, and reports the originals of the others. */

@@ -35,10 +35,10 @@ final class DuplicateWindow {
 
     private static final long MS_PER_S = 1_000;
 
-    private static final int ONE_WAY_IDS_MAX = 1 << 14;
+    private static final int AMBIGUOUS_IDS_MAX = 1 << 14;
 
-    /** The hashes of recent one-way sends' ids. Each replaces the one in its slot. */
-    private final AtomicLongArray oneWayIds = new AtomicLongArray(ONE_WAY_IDS_MAX);
+    /** The hashes of recent ambiguous sends' ids. Each replaces the one in its slot. */
+    private final AtomicLongArray ambiguousIds = new AtomicLongArray(AMBIGUOUS_IDS_MAX);
 
     private final StoredCopies copies;
     private final NodeClock clock;
@@ -92,15 +92,18 @@ final class DuplicateWindow {
     /**
      * Returns null if a copy of one of the messages is still being stored.
      *
-     * @param isOneWay true if no client retries the send, so that only a key can make a repeat
+     * @param isAmbiguous true if the send cannot be told from a retry by its ids, so that only a
+     *     key can make a repeat
      */
-    @Nullable Division divide(TopicSettings topic, List<MessageDraft> drafts, boolean isOneWay) {
+    @Nullable Division divide(TopicSettings topic, List<MessageDraft> drafts, boolean isAmbiguous) {
         claims.releaseApplied();
         Map<Long, Claim> claimed = HashMap.newHashMap(drafts.size());
         List<@Nullable Identity> identities = new ArrayList<>(drafts.size());
         for (MessageDraft draft : drafts) {
             Identity identity = identify(topic.name(), draft);
-            if (identity != null && !identity.isKey && isSentOneWay(identity.indexHash, isOneWay)) {
+            if (identity != null
+                    && !identity.isKey
+                    && hasAmbiguousId(identity.indexHash, isAmbiguous)) {
                 identity = null;
             }
             identities.add(identity);
@@ -140,15 +143,15 @@ final class DuplicateWindow {
     }
 
     /**
-     * Returns whether this or a recent send of an id is one-way. RocketMQ's client lets other sends
-     * overtake those, so the id's newest message says nothing about a retry.
+     * Returns whether this or a recent send of an id is ambiguous. RocketMQ's client lets other
+     * sends overtake one-way ones, so the id's newest message then says nothing about a retry.
      */
-    private boolean isSentOneWay(long idHash, boolean isOneWay) {
-        int slot = Math.floorMod(idHash, ONE_WAY_IDS_MAX);
-        if (isOneWay) {
-            oneWayIds.set(slot, idHash);
+    private boolean hasAmbiguousId(long idHash, boolean isAmbiguous) {
+        int slot = Math.floorMod(idHash, AMBIGUOUS_IDS_MAX);
+        if (isAmbiguous) {
+            ambiguousIds.set(slot, idHash);
         }
-        return isOneWay || oneWayIds.get(slot) == idHash;
+        return isAmbiguous || ambiguousIds.get(slot) == idHash;
     }
 
     /**

@@ -114,7 +114,8 @@ public final class SendDeduplicator {
      *
      * @return null if an earlier copy of a message is still being stored; call again later
      */
-    public @Nullable Division divide(String topic, List<MessageDraft> messages, boolean isOneWay) {
+    public @Nullable Division divide(
+            String topic, List<MessageDraft> messages, boolean hasAmbiguousIds) {
         TopicSettings settings = view.topic(topic);
         if (settings == null) {
             Division allNew = new Division((_, _) -> {});
@@ -122,7 +123,8 @@ public final class SendDeduplicator {
             return allNew;
         }
         DuplicateWindow current = window;
-        return (current == null ? openWindow() : current).divide(settings, messages, isOneWay);
+        return (current == null ? openWindow() : current)
+                .divide(settings, messages, hasAmbiguousIds);
     }
 
     private synchronized DuplicateWindow openWindow() {
