@@ -1,5 +1,7 @@
 package io.waystation.broker.group.retention;
 
+import java.util.BitSet;
+
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.spi.store.QueueIndex;
 
@@ -12,7 +14,10 @@ final class Cuts {
     /** The new first offsets, by queue identifier. */
     final NavigableMap<Long, Long> firstOffsets = new TreeMap<>();
 
-    long messages;
+    /** The numbers of the topics whose consumed messages were not examined. */
+final BitSet postponed = new BitSet();
+
+long messages;
     long bytes;
 
     /** The log position of the newest selected message. */

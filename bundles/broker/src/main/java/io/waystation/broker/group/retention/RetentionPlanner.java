@@ -1,5 +1,7 @@
 package io.waystation.broker.group.retention;
 
+import java.util.function.Function;
+
 import static io.waystation.broker.group.retention.RetentionLimits.NO_TRIM;
 
 import io.waystation.broker.group.format.ReclaimEntry;
@@ -32,7 +34,7 @@ final class RetentionPlanner {
     private final GroupStore store;
     private final GroupSettings settings;
     private final TrimHolds holds;
-    private final Scanners scanners;
+    private final Scanners scanners; private final Function<Cutoffs, Cuts> inTurns;
 
     /** How far a trim goes, what limits it, and whether the next one can go further at once. */
     private record Trim(long position, @Nullable String holder, boolean isUnfinished) {}
@@ -46,7 +48,7 @@ final class RetentionPlanner {
         this.store = parts.store();
         this.settings = settings;
         this.holds = holds;
-        this.scanners = scanners;
+        this.scanners = scanners; inTurns = scanners.queues().inTurns();
     }
 
     /**
@@ -98,7 +100,7 @@ final class RetentionPlanner {
         TrimHolds.Limit held = limit(Step.EXPIRE, wanted, isDiskPressure);
         Causes causes = causesUpTo.apply(held.position());
         Cutoffs cutoffs = causes.byRules().atLeast(forced.atMost(held.position()));
-        Cuts cuts = scanners.queues().cutOwn(cutoffs);
+        Cuts cuts = forced.end() == NO_TRIM ? inTurns.apply(cutoffs) : scanners.queues().cutOwn(cutoffs);
 
         // Always scanned here: the feature level may have changed since the caller read it.
         long consumed =

@@ -57,15 +57,14 @@ public final class RetentionService implements GroupFeature {
     private final UnconfirmedLimits unconfirmed;
     private final RetentionPlanner planner;
     private final RetentionWriter writer;
-    private final PolicyCommands policies;
+    private final PolicyCommands policies; private final KeptForUndelete keptForUndelete;
     private DiskRelief relief;
     private RetentionPlan.@Nullable Obstacle obstacle;
     private MessageAges ages;
     private long nextExpiryScanNs;
     private int ticks;
 
-    /** The first offsets that the queues would have if nothing could be undeleted. */
-    private Map<Long, Long> withinLimits = Map.of();
+    /** The search for messages that will soon expire, while it is unfinished. */ private UnreadScanner.@Nullable Survey expiring;
 
     /** Whether {@link #check} runs at the next tick instead of at its regular interval. */
     private boolean isUrgent;
@@ -113,9 +112,7 @@ public final class RetentionService implements GroupFeature {
         policies =
                 new PolicyCommands(
                         parts, settings, scanners, planner, writer, this::limits, dispatcher);
-        ages = new MessageAges(parts.view);
-        relief = new DiskRelief(parts, clock);
-    }
+        keptForUndelete = new KeptForUndelete(scanners.queues()); ages = new MessageAges(parts.view); relief = new DiskRelief(parts, clock); }
 
     public TrimHolds holds() {
         return holds;
@@ -132,7 +129,7 @@ public final class RetentionService implements GroupFeature {
 
     /** Returns the offset before which a queue's messages are kept only for an undelete. */
     public long firstWithinLimits(long queue) {
-        return withinLimits.getOrDefault(queue, 0L);
+        return keptForUndelete.endOffset(queue);
     }
 
     /** Lets the replicas reclaim the space of pending messages that were discarded. */
@@ -169,7 +166,7 @@ public final class RetentionService implements GroupFeature {
 
     @Override
     public void stop(Refusal refusal) {
-        withinLimits = Map.of();
+        keptForUndelete.clear(); expiring = null;
     }
 
     /** Runs {@link #check} on the master at its regular interval, or sooner if it is urgent. */
@@ -181,8 +178,7 @@ public final class RetentionService implements GroupFeature {
         if (ticks % TICKS_PER_CHECK == 0 || isUrgent) {
             dispatcher.run(this::check, refusal -> {});
         } else if (writer.hasUnfinishedTrim() || relief.isUrgent()) {
-            dispatcher.run(() -> enforce(limits()), refusal -> {});
-        }
+            dispatcher.run(() -> enforce(limits()), refusal -> {}); } else if (expiring != null) { dispatcher.run(this::continueSurvey, refusal -> {}); }
     }
 
     /** Runs {@link #check}, and completes when its writes are committed. */
@@ -241,7 +237,7 @@ public final class RetentionService implements GroupFeature {
                 position,
                 limits.bytesFreedAt(position),
                 unread.before(Cutoffs.before(position)),
-                isPaused() ? unreadBeyond(limits) : Unread.NONE,
+                isPaused() ? unread.before(cutoffs(limits)) : Unread.NONE,
                 unconfirmed.preview(limits),
                 settings.rules().retention(),
                 store.reclaimStatus());
@@ -304,15 +300,7 @@ public final class RetentionService implements GroupFeature {
             obstacle = plan.obstacle();
         }
         writer.write(plan);
-        withinLimits =
-                parts.view.deletions().all().isEmpty()
-                        ? Map.of()
-                        : scanners.queues()
-                                .cutAll(
-                                        scanners.cutoffs()
-                                                .withoutUndelete(
-                                                        limits, settings.policies(), positionMax))
-                                .firstOffsets;
+        if (parts.view.deletions().all().isEmpty()) { keptForUndelete.clear(); } else { keptForUndelete.update(scanners.cutoffs().withoutUndelete(limits, settings.policies(), positionMax)); }
     }
 
     private void warn(RetentionLimits limits) {
@@ -328,11 +316,9 @@ public final class RetentionService implements GroupFeature {
                 unread.before(Cutoffs.before(needed)),
                 needed > store.trimmedPosition() ? holder() : null,
                 limits.rules().deletesUnreadForSpace());
-        if (clock.monotonicNs() - nextExpiryScanNs >= 0) {
-            nextExpiryScanNs = clock.monotonicNs() + EXPIRY_SCAN_NS;
-            alarms.expiring(unreadBeyond(limits.in(RetentionLimits.Mode.WARNING)));
-        }
-    }
+        if (expiring == null && clock.monotonicNs() - nextExpiryScanNs >= 0) { nextExpiryScanNs = clock.monotonicNs() + EXPIRY_SCAN_NS; expiring = unread.survey(cutoffs(limits.in(RetentionLimits.Mode.WARNING))); continueSurvey(); } }
+
+private void continueSurvey() { Unread result = expiring == null ? null : expiring.step(); if (result != null) { expiring = null; alarms.expiring(result); } }
 
     /**
      * Returns whether the disk needs no more than the consumed messages, so that unread ones do no
@@ -363,9 +349,7 @@ public final class RetentionService implements GroupFeature {
                 : obstacle.holder();
     }
 
-    private Unread unreadBeyond(RetentionLimits limits) {
-        return unread.before(scanners.cutoffs().of(limits, settings.policies(), Long.MAX_VALUE));
-    }
+    private Cutoffs cutoffs(RetentionLimits limits) { return scanners.cutoffs().of(limits, settings.policies(), Long.MAX_VALUE); }
 
     private boolean isPaused() {
         return clockGuard.isPaused() && hasAgeLimit();

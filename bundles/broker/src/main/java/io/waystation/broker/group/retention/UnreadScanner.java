@@ -1,5 +1,9 @@
 package io.waystation.broker.group.retention;
 
+import org.jspecify.annotations.Nullable;
+
+import java.util.Iterator;
+
 import io.waystation.broker.group.format.Names;
 import io.waystation.broker.group.format.Subscription;
 import io.waystation.broker.group.format.TopicSettings;
@@ -42,6 +46,9 @@ final class UnreadScanner {
      */
     private static final String NO_GROUP = "";
 
+/** The number of consumer offsets after which a periodic task begins no further topic. */
+private static final int STEP_OFFSETS_MAX = 20_000;
+
     private final GroupState state;
     private final GroupStore store;
     private final StoredQueues queues;
@@ -54,7 +61,9 @@ final class UnreadScanner {
             return Math.max(Collections.min(offsets.values()), index.minOffset());
         }
 
-        long messagesBetween(long offset, long end) {
+        long endOf(Cutoffs cutoffs) { return index.offsetFrom(cutoffs.of(topic.number()).readOrNot()); }
+
+long messagesBetween(long offset, long end) {
             long start = Math.max(offset, index.minOffset());
             return start >= end ? 0 : end - start - index.holesFrom(start) + index.holesFrom(end);
         }
@@ -65,6 +74,10 @@ final class UnreadScanner {
      */
     final class Readers {
         private final Map<Integer, Set<String>> groupsByTopic = new HashMap<>();
+private long offsets;
+
+/** Returns whether the topics so far have as many offsets as a periodic task may read. */
+boolean isStepFull() { return offsets >= STEP_OFFSETS_MAX; }
 
         /** Returns the offset before which all readers have consumed a queue. */
         long firstUnread(TopicSettings topic, int id) {
@@ -95,11 +108,38 @@ final class UnreadScanner {
             if ((groups.isEmpty() && !needsNoGroup)
                     || StateLimits.isAtOffsetLimit(state)
                     || !state.readers().awaitedBy(topic).isEmpty()) {
-                groups.add(NO_GROUP);
-            }
-            return groups;
-        }
+                groups.add(NO_GROUP); }
+offsets += (long) groups.size() * topic.queues();
+return groups; } }
+
+/** Counts the unread messages that cutoffs would delete, a few topics at a time. */
+final class Survey {
+    private final Cutoffs cutoffs;
+    private final Iterator<TopicSettings> topics;
+    private final Map<Subscription, Long> counts = new HashMap<>();
+    private long total;
+
+    private Survey(Cutoffs cutoffs) {
+        this.cutoffs = cutoffs;
+        topics = topicsCutBy(cutoffs).iterator();
     }
+
+    /** Returns the result, or null if it needs another step. */
+    @Nullable Unread step() {
+        Readers readers = readers();
+        List<LaggingQueue> lagging = new ArrayList<>();
+        while (topics.hasNext() && !readers.isStepFull()) {
+            TopicSettings topic = state.topic(topics.next().number());
+            if (topic != null) {
+                addLagging(topic, queues.ids(topic), readers.of(topic), lagging);
+            }
+        }
+        for (LaggingQueue queue : lagging) {
+            total += count(queue, each -> each.endOf(cutoffs), counts);
+        }
+        return topics.hasNext() ? null : unread(total, counts);
+    }
+}
 
     UnreadScanner(GroupState state, GroupStore store, Predicate<String> isTrackedByHold) {
         this.state = state;
@@ -151,10 +191,10 @@ final class UnreadScanner {
 
     /** Returns the unread messages that cutoffs would delete. */
     Unread before(Cutoffs cutoffs) {
-        return count(
-                laggingQueues(cutoffs),
-                queue -> queue.index.offsetFrom(cutoffs.of(queue.topic.number()).readOrNot()));
-    }
+        return count(laggingQueues(cutoffs), queue -> queue.endOf(cutoffs)); }
+
+/** Begins to count what {@link #before} returns. */
+Survey survey(Cutoffs cutoffs) { return new Survey(cutoffs); }
 
     /**
      * Returns the unread messages beyond the read queues, and in topics without read permission.
@@ -182,8 +222,10 @@ final class UnreadScanner {
         Map<Subscription, Long> counts = new HashMap<>();
         for (LaggingQueue queue : lagging) {
             total += count(queue, endOffset, counts);
-        }
-        List<Unread.Backlog> backlogs = new ArrayList<>();
+        } return unread(total, counts); }
+
+private static Unread unread(long total, Map<Subscription, Long> counts) {
+List<Unread.Backlog> backlogs = new ArrayList<>();
         counts.forEach(
                 (of, count) ->
                         backlogs.add(new Unread.Backlog(of.consumerGroup(), of.topic(), count)));
@@ -225,15 +267,9 @@ final class UnreadScanner {
     }
 
     private List<LaggingQueue> laggingQueues(Cutoffs cutoffs) {
-        long trimmed = store.trimmedPosition();
-        return laggingQueues(topic -> cutoffs.of(topic).readOrNot() > trimmed);
-    }
+        return laggingQueues(topicsCutBy(cutoffs), queues::ids); }
 
-    private List<LaggingQueue> laggingQueues(IntPredicate numbers) {
-        return laggingQueues(
-                state.topics().stream().filter(topic -> numbers.test(topic.number())).toList(),
-                queues::ids);
-    }
+private List<TopicSettings> topicsCutBy(Cutoffs cutoffs) { long trimmed = store.trimmedPosition(); return state.topics().stream().filter(topic -> cutoffs.of(topic.number()).readOrNot() > trimmed).toList(); }
 
     private List<LaggingQueue> laggingQueues(
             Collection<TopicSettings> topics, Function<TopicSettings, int[]> ids) {
