@@ -1,3 +1,6 @@
+# Unused here. A parent chart can make it the condition of its dependency.
+enabled: true
+
 image:
   # Where you have pushed the image that installer/package.sh builds.
   repository: localhost/waystation
@@ -12,8 +15,9 @@ clusterDomain: cluster.local
 # If empty, the chart generates one, which it keeps through upgrades and an uninstallation.
 existingSecret: ""
 
-# These three values apply when the cluster is first set up. Change them later in the console.
+# The client user that the installation creates. Create others in the console.
 accessKey: application
+# How long a master may be silent.
 failureDetectionMs: 2000
 # The networks of the load balancer's pods. If set, it passes on each client's address.
 trustedProxies: ""
@@ -23,6 +27,8 @@ tls:
   mode: enforcing
   # A Secret with tls.crt, tls.key and ca.crt, as cert-manager writes it. If empty, the cluster's own CA issues the certificates.
   secretName: ""
+  # Whether nodes require each other's certificates to be from ca.crt. It is false while you change secretName.
+  verifyNodes: true
 
 storage:
   size: 100Gi
@@ -38,13 +44,26 @@ separateMachines: true
 nodeSelector: {}
 tolerations: []
 
-# Further variables of the nodes, such as WAYSTATION_BROKER_DEFAULT_QUEUES: "8".
+# These four values apply to the nodes and the load balancer.
+podAnnotations: {}
+# An existing service account. Its token is not mounted.
+serviceAccountName: ""
+priorityClassName: ""
+# If false, the pods name no user and group ids, so that OpenShift can assign them.
+fixedUserIds: true
+
+# How long a node may delay its stop while the cluster needs it.
+stopWaitSeconds: 86400
+
+# Further variables of the nodes, such as WAYSTATION_BROKER_DEFAULT_QUEUES: "8". They replace the chart's own.
 env: {}
 
 # Two HAProxy pods that follow the master, so that RocketMQ's clients need no new route after a failover.
 loadBalancer:
   enabled: true
   image: haproxy:2.6
+  resources:
+    requests: {cpu: 100m, memory: 128Mi}
 
 # Needs the Prometheus Operator.
 serviceMonitor:

@@ -46,10 +46,21 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 app.kubernetes.io/component: load-balancer
 {{- end }}
 
+{{/* Prints "true" unless a value is false. After 'helm upgrade --reuse-values', the values that 1.1.0 lacks are missing. */}}
+{{- define "waystation.unlessFalse" -}}
+{{ if ne (toString .) "false" }}true{{ end }}
+{{- end }}
+
 {{/* The parts of a pod's specification that nodes and balancers share. */}}
 {{- define "waystation.placement" -}}
 automountServiceAccountToken: false
 enableServiceLinks: false
+{{- with .root.Values.serviceAccountName }}
+serviceAccountName: {{ . | quote }}
+{{- end }}
+{{- with .root.Values.priorityClassName }}
+priorityClassName: {{ . | quote }}
+{{- end }}
 {{- with .root.Values.image.pullSecrets }}
 imagePullSecrets:
   {{- range . }}
@@ -79,10 +90,16 @@ global
     log stdout format raw daemon notice
     # A container may allow so many files that HAProxy would run out of memory.
     fd-hard-limit 50000
+    # A stopping process checks no node, and would keep clients on a failed master.
+    hard-stop-after 1s
 
 resolvers pods
     parse-resolv-conf
     hold valid 1s
+    # Keep the last addresses while DNS fails.
+    hold timeout 24d
+    hold refused 24d
+    hold other 24d
 
 defaults
     mode tcp
@@ -95,7 +112,7 @@ defaults
     timeout server 10m
 
 listen g1
-    bind :10911
+    {{- include "waystation.bind" 10911 | nindent 4 }}
     tcp-request inspect-delay 1s
     tcp-request content accept if { nbsrv(g1) gt 0 }
     tcp-request content accept if WAIT_END
@@ -105,6 +122,15 @@ listen g1
 
 frontend health
     mode http
-    bind :8404
-    monitor-uri /health
+    {{- include "waystation.bind" 8404 | nindent 4 }}
+    http-request return status 503 if { path /health/master } { nbsrv(g1) eq 0 }
+    http-request return status 200
+{{- end }}
+
+{{- define "waystation.bind" -}}
+.if defined(IPV6)
+bind :::{{ . }} v4v6
+.else
+bind :{{ . }}
+.endif
 {{- end }}

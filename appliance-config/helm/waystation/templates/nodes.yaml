@@ -1,24 +1,44 @@
 {{- $name := include "waystation.name" . }}
 {{- $labels := include "waystation.nodeLabels" . }}
-{{- $domain := include "waystation.domain" . }}
-{{- $balancer := printf "%s-master.%s" $name $domain }}
+{{- include "waystation.checkUpgrade" . }}
+{{- define "waystation.nodeContainer" -}}
+image: {{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) | quote }}
+securityContext: {{- include "waystation.containerSecurity" . | nindent 2 }}
+resources: {{ toJson .Values.resources }}
+env: {{- include "waystation.variables" . | fromJsonArray | toYaml | nindent 2 }}
+volumeMounts:
+  - {name: home, mountPath: /var/lib/waystation}
+  - {name: tmp, mountPath: /tmp}
+  - {name: secret, mountPath: /run/waystation/secret, readOnly: true}
+  - {name: stopped, mountPath: /run/waystation/stopped, readOnly: true}
+  {{- if .Values.tls.secretName }}
+  - {name: tls, mountPath: /run/waystation/tls, readOnly: true}
+  {{- end }}
+{{- end }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: {{ $name }}
+  namespace: {{ $.Release.Namespace | quote }}
+  annotations:
+    waystation.io/storage-size: {{ .Values.storage.size | quote }}
 spec:
   replicas: 3
   serviceName: {{ $name }}-nodes
   # No pod becomes ready before most of them run.
   podManagementPolicy: Parallel
-  # An upgrade replaces the next pod once this one is in sync again.
-  updateStrategy: {type: RollingUpdate}
-  minReadySeconds: 10
+  # With a partition, a pod that is deleted during an update returns with the new specification.
+  updateStrategy: {type: RollingUpdate, rollingUpdate: {partition: 0}}
   selector:
     matchLabels: {{- $labels | nindent 6 }}
   template:
     metadata:
       labels: {{- $labels | nindent 8 }}
+      annotations:
+        kubectl.kubernetes.io/default-container: node
+        {{- with .Values.podAnnotations }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
     spec:
       {{- include "waystation.placement" (dict "root" . "labels" $labels) | nindent 6 }}
       {{- if .Values.separateMachines }}
@@ -29,57 +49,36 @@ spec:
               labelSelector:
                 matchLabels: {{- $labels | nindent 18 }}
       {{- end }}
-      # Covers the hand-over, up to 35 s of forwarding for clients, and 20 s for the shutdown.
-      terminationGracePeriodSeconds: 90
+      # The 90 s cover the hand-over, up to 35 s of forwarding for clients, and 20 s for the shutdown.
+      terminationGracePeriodSeconds: {{ add 90 (.Values.stopWaitSeconds | default 86400) }}
       securityContext:
         runAsNonRoot: true
+        {{- if include "waystation.unlessFalse" .Values.fixedUserIds }}
         runAsUser: 10001
         runAsGroup: 10001
         fsGroup: 10001
+        {{- end }}
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile: {type: RuntimeDefault}
+      initContainers:
+        # Keeps the node stopped while the ConfigMap names it, so that recovery commands can use its volume.
+        - name: stopped
+          {{- include "waystation.nodeContainer" . | nindent 10 }}
+          command:
+            - sh
+            - -c
+            - trap 'exit 1' TERM; while [ -e "/run/waystation/stopped/$WAYSTATION_NODE_ID" ]; do sleep 1; done
       containers:
         - name: node
-          image: {{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) | quote }}
-          securityContext: {{- include "waystation.containerSecurity" . | nindent 12 }}
-          resources: {{ toJson .Values.resources }}
-          env:
-            - name: WAYSTATION_NODE_ID
-              valueFrom: {fieldRef: {fieldPath: metadata.name}}
-            # Empty, and so the default zone, unless Kubernetes copies the machine's label to its pods.
-            - name: WAYSTATION_NODE_ZONE
-              valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}
-            - name: WAYSTATION_ADVERTISED_ADDRESS
-              value: $(WAYSTATION_NODE_ID).{{ include "waystation.nodeDomain" . }}
-            - name: WAYSTATION_CLUSTER_NODES
-              value: {{ include "waystation.eachNode" (dict "root" . "pattern" "NODE@HOST:10913" "separator" ",") }}
-            - name: WAYSTATION_NAMESERVER_LIST
-              value: {{ include "waystation.eachNode" (dict "root" . "pattern" "HOST:9876" "separator" ",") }}
-            - name: WAYSTATION_BROKER_GROUPS
-              value: g1@{{ include "waystation.eachNode" (dict "root" . "pattern" "NODE" "separator" "+") }}
-            - {name: WAYSTATION_BROKER_STRATEGY, value: sync}
-            - {name: WAYSTATION_TLS_MODE, value: {{ .Values.tls.mode }}}
-            {{- if .Values.tls.secretName }}
-            - {name: WAYSTATION_TLS_CERTIFICATE, value: /run/waystation/tls/tls.crt}
-            - {name: WAYSTATION_TLS_KEY, value: /run/waystation/tls/tls.key}
-            - {name: WAYSTATION_TLS_TRUST, value: /run/waystation/tls/ca.crt}
-            {{- else }}
-            - name: WAYSTATION_TLS_HOSTS
-              value: {{ $name }},{{ $name }}.{{ .Release.Namespace }},{{ $name }}.{{ .Release.Namespace }}.svc,{{ $name }}.{{ $domain }},{{ $balancer }}
-            {{- end }}
-            - {name: WAYSTATION_CLUSTER_SECRET_FILE, value: /run/waystation/secret/cluster-secret}
-            - {name: WAYSTATION_METRICS_TOKEN_FILE, value: /run/waystation/secret/metrics-token}
-            - {name: WAYSTATION_ADMIN_PASSWORD_FILE, value: /run/waystation/secret/admin-password}
-            - {name: WAYSTATION_CLIENT_SECRET_KEY_FILE, value: /run/waystation/secret/client-secret-key}
-            - {name: WAYSTATION_CLIENT_ACCESS_KEY, value: {{ .Values.accessKey | quote }}}
-            - {name: WAYSTATION_CLUSTER_FAILURE_DETECTION_MS, value: {{ .Values.failureDetectionMs | int | quote }}}
-            - {name: WAYSTATION_TRUSTED_PROXIES, value: {{ .Values.trustedProxies | quote }}}
-            {{- if .Values.loadBalancer.enabled }}
-            - {name: WAYSTATION_PUBLISHED_ADDRESS, value: "{{ $balancer }}:10911"}
-            {{- end }}
-            {{- range $variable, $value := .Values.env }}
-            - {name: {{ $variable | quote }}, value: {{ kindIs "float64" $value | ternary (int64 $value) $value | quote }}}
-            {{- end }}
+          {{- include "waystation.nodeContainer" . | nindent 10 }}
+          # Kubernetes would stop this pod for an update even while another is down.
+          lifecycle:
+            preStop:
+              exec:
+                command:
+                  - sh
+                  - -c
+                  - waystation node await-safe-stop --while-resolves "$WAYSTATION_ADVERTISED_ADDRESS" > /proc/1/fd/1 2>&1 || true
           ports:
             - {name: nameserver, containerPort: 9876}
             - {name: broker, containerPort: 10911}
@@ -91,27 +90,38 @@ spec:
             periodSeconds: 5
             timeoutSeconds: 5
             failureThreshold: 720
+            terminationGracePeriodSeconds: 90
           livenessProbe:
             httpGet: {path: /health/live, port: console, scheme: HTTPS}
             periodSeconds: 20
             timeoutSeconds: 10
             failureThreshold: 6
+            terminationGracePeriodSeconds: 90
+          # An update continues with the next pod once this one has been in sync for 10 s.
           readinessProbe:
-            httpGet: {path: /health/ready, port: console, scheme: HTTPS}
+            httpGet: {path: "/health/ready?rollingUpdate", port: console, scheme: HTTPS}
             periodSeconds: 5
             timeoutSeconds: 5
-          volumeMounts:
-            - {name: home, mountPath: /var/lib/waystation}
-            - {name: tmp, mountPath: /tmp}
-            - {name: secret, mountPath: /run/waystation/secret, readOnly: true}
-            {{- if .Values.tls.secretName }}
-            - {name: tls, mountPath: /run/waystation/tls, readOnly: true}
-            {{- end }}
+            successThreshold: 3
       volumes:
         - {name: tmp, emptyDir: {}}
-        - {name: secret, secret: {secretName: {{ include "waystation.secret" . | quote }}, defaultMode: 0440}}
+        - name: secret
+          projected:
+            defaultMode: 0440
+            sources:
+              - secret: {name: {{ include "waystation.secret" . | quote }}}
+              # An operator creates it after a rotation. It is no part of the release, so a rollback keeps it.
+              - secret: {name: {{ $name }}-rotated, optional: true}
+        - {name: stopped, configMap: {name: {{ $name }}-stopped, optional: true}}
         {{- with .Values.tls.secretName }}
-        - {name: tls, secret: {secretName: {{ . | quote }}, defaultMode: 0440}}
+        - name: tls
+          secret:
+            secretName: {{ . | quote }}
+            defaultMode: 0440
+            {{- if not (include "waystation.unlessFalse" $.Values.tls.verifyNodes) }}
+            # A node gives up tls.trust only if that file is gone too.
+            items: [{key: tls.crt, path: tls.crt}, {key: tls.key, path: tls.key}]
+            {{- end }}
         {{- end }}
   volumeClaimTemplates:
     - metadata: {name: home}
@@ -127,6 +137,7 @@ apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
   name: {{ $name }}
+  namespace: {{ $.Release.Namespace | quote }}
 spec:
   maxUnavailable: 1
   selector:

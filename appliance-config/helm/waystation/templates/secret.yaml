@@ -4,6 +4,7 @@ apiVersion: v1
 kind: Secret
 metadata:
   name: {{ include "waystation.name" . }}
+  namespace: {{ $.Release.Namespace | quote }}
   annotations:
     # The volumes outlast an uninstallation, and are useless without these values.
     helm.sh/resource-policy: keep

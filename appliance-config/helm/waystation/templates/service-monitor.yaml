@@ -3,6 +3,7 @@ apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:
   name: {{ include "waystation.name" . }}
+  namespace: {{ $.Release.Namespace | quote }}
   labels: {{ toJson .Values.serviceMonitor.labels }}
 spec:
   selector:

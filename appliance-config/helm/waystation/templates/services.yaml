@@ -3,6 +3,7 @@ apiVersion: v1
 kind: Service
 metadata:
   name: {{ include "waystation.name" . }}-nodes
+  namespace: {{ $.Release.Namespace | quote }}
   labels: {{- include "waystation.nodeLabels" . | nindent 4 }}
 spec:
   clusterIP: None
@@ -16,6 +17,7 @@ apiVersion: v1
 kind: Service
 metadata:
   name: {{ include "waystation.name" . }}
+  namespace: {{ $.Release.Namespace | quote }}
 spec:
   selector: {{- include "waystation.nodeLabels" . | nindent 4 }}
   # A session of the console lives on one node.
@@ -23,4 +25,17 @@ spec:
   ports:
     - {name: nameserver, port: 9876}
     - {name: grpc, port: 8081}
+    - {name: console, port: 8180}
+---
+# No pod is ready while the group has no master, which is when operators need the console.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ include "waystation.name" . }}-console
+  namespace: {{ $.Release.Namespace | quote }}
+spec:
+  publishNotReadyAddresses: true
+  selector: {{- include "waystation.nodeLabels" . | nindent 4 }}
+  sessionAffinity: ClientIP
+  ports:
     - {name: console, port: 8180}

@@ -26,7 +26,15 @@ final class Manual {
                     "connections.md",
                     "troubleshooting.md#client-connections",
                     "outbound.md",
-                    "reverse-proxy.md#outbound-connections");
+                    "reverse-proxy.md#outbound-connections",
+                    "load-balancer.md",
+                    "client-failover.md#load-balancers",
+                    "floating-address.md",
+                    "client-failover.md#floating-addresses",
+                    "storage.md",
+                    "retention.md#storage-use",
+                    "migrating.md",
+                    "migrate-rocketmq.md#import-only-the-configuration");
 
     private static final String ROOT = "/META-INF/manual";
 

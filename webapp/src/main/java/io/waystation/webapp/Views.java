@@ -93,7 +93,7 @@ final class Views {
                             TopicPoliciesView.class,
                             "retention.title",
                             "tasks/retention.md#topic-policies"),
-                    tab(StorageView.class, "storage.title", "tasks/storage.md"));
+                    tab(StorageView.class, "storage.title", "tasks/retention.md#storage-use"));
 
     private static final Menu.Entry GROUPS =
             entry(

@@ -241,7 +241,11 @@ public final class TransportComponent
 
     @Override
     public List<ReplicaAlarm> alarms() {
-        return Stream.of(alarms.list(), tls.alarms(), secrets.alarms())
+        return Stream.of(
+                        alarms.list(),
+                        tls.alarms(),
+                        secrets.alarms(),
+                        new ProvidedSecret(System.getenv()).alarms(secrets.state()))
                 .flatMap(List::stream)
                 .toList();
     }

@@ -71,7 +71,8 @@ public final class BalancerProbe {
     public BalancerProbe(GroupName group, Supplier<Optional<SSLContext>> tls) {
         this.tls = tls;
         request =
-                ("GET " + HealthCheck.masterPath(group.value()) + " HTTP/1.0\r\n\r\n")
+                "GET %s HTTP/1.0\r\n%s: 1\r\n\r\n"
+                        .formatted(HealthCheck.masterPath(group.value()), HealthCheck.FROM_NODE)
                         .getBytes(ISO_8859_1);
     }
 

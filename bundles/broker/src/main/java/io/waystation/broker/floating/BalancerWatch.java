@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
+import java.util.function.LongSupplier;
 
 /**
  * Decides whether this replica publishes its group's load balancer (decision 0115). It does so from
@@ -25,16 +26,23 @@ import java.util.function.BiFunction;
  */
 public final class BalancerWatch {
     static final String ALARM = "PUBLISHED_ADDRESS";
+    static final String UNCHECKED_ALARM = "BALANCER_NOT_CHECKING";
     static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(2);
 
     /** Leaves a balancer the time to restart, or to find a new master. */
     static final long CONFIRM_NS = TimeUnit.SECONDS.toNanos(5);
+
+    /** Exceeds the interval of 30 s at which cloud balancers check by default. */
+    static final long UNCHECKED_NS = TimeUnit.SECONDS.toNanos(40);
 
     private final GroupName group;
     private final NodeId self;
     private final RouteRegistry routes;
     private final ReplicaAlarms alarms;
     private final BiFunction<String, String, CompletableFuture<Result>> probe;
+    private final LongSupplier checks;
+    private long checkCount = -1;
+    private long checkedNs;
     private PublishedAddress configured = PublishedAddress.NONE;
     private @Nullable Attempt attempt;
     private @Nullable Failure failure;
@@ -50,18 +58,24 @@ public final class BalancerWatch {
         }
     }
 
-    /** Creates the watch of one replica, whose probes run on virtual threads. */
+    /**
+     * Creates the watch of one replica, whose probes run on virtual threads.
+     *
+     * @param checks counts the health checks that balancers have sent to this replica
+     */
     public BalancerWatch(
             GroupName group,
             NodeId self,
             RouteRegistry routes,
             ReplicaAlarms alarms,
+            LongSupplier checks,
             BalancerProbe probe) {
         this(
                 group,
                 self,
                 routes,
                 alarms,
+                checks,
                 (balancer, master) ->
                         CompletableFuture.supplyAsync(
                                 () -> probe.run(balancer, master), Thread::startVirtualThread));
@@ -72,7 +86,9 @@ public final class BalancerWatch {
             NodeId self,
             RouteRegistry routes,
             ReplicaAlarms alarms,
+            LongSupplier checks,
             BiFunction<String, String, CompletableFuture<Result>> probe) {
+        this.checks = checks;
         this.group = group;
         this.self = self;
         this.routes = routes;
@@ -95,6 +111,7 @@ public final class BalancerWatch {
             alarms.clear(ALARM, "");
         }
         configured = desired;
+        reportUnchecked(nowNs);
         if (desired.equals(PublishedAddress.NONE)) {
             return;
         }
@@ -110,6 +127,26 @@ public final class BalancerWatch {
             attempt = new Attempt(desired, probe.apply(desired.forNodes(), master.get().address()));
         }
         report(master.filter(route -> route.node().equals(self)).isPresent());
+    }
+
+    /** A balancer that does not check this replica would not find it as the master. */
+    private void reportUnchecked(long nowNs) {
+        long count = checks.getAsLong();
+        if (count != checkCount || routes.publishedAddress(group).equals(PublishedAddress.NONE)) {
+            checkCount = count;
+            checkedNs = nowNs;
+        }
+        if (nowNs - checkedNs < UNCHECKED_NS) {
+            alarms.clear(UNCHECKED_ALARM, "");
+            return;
+        }
+        alarms.raise(
+                new ReplicaAlarm(
+                        UNCHECKED_ALARM,
+                        "",
+                        0,
+                        "No load balancer checks the replica of %s on %s. If it becomes the master, RocketMQ's clients pause for about 40 s."
+                                .formatted(group, self)));
     }
 
     private void collect() {

@@ -118,6 +118,10 @@ public final class ClientCompatibility {
 
     /** Returns whether a request has the protocol version of a RocketMQ release before 5.0. */
     public static boolean isBefore5(RemotingCommand request) {
-        return request.version() < VERSION_5_0_0;
+        return isBefore5(request.version());
+    }
+
+    public static boolean isBefore5(int version) {
+        return version < VERSION_5_0_0;
     }
 }

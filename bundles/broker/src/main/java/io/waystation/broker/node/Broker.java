@@ -129,7 +129,7 @@ public final class Broker implements AutoCloseable {
             events = new BrokerEvents(options.group(), timers);
             engine = new GroupEngine(setup, store, environment, executor, events.listeners());
             engine.site().fence().configure(node.siteSetup(options.group()));
-            routes = new RoutePublisher(node, options, port, engine);
+            routes = new RoutePublisher(node, options, port, check, engine);
             services = new ClientServices(options, node, engine, storeHost, readers, timers);
             if (isRestored) {
                 services.sessions().redelivery().restoredAt(store.log().bounds().endPosition());

@@ -4,6 +4,7 @@ import io.waystation.broker.acl.AccessGate;
 import io.waystation.broker.acl.SeenClients;
 import io.waystation.broker.audit.AuditFilter;
 import io.waystation.broker.group.GroupEngine;
+import io.waystation.broker.group.lifecycle.ReplicaView;
 import io.waystation.broker.probe.ProbeProcessor;
 import io.waystation.broker.rate.RateLimits;
 import io.waystation.broker.remoting.BrokerContext;
@@ -29,6 +30,8 @@ import io.waystation.broker.timer.OnDemandTimer;
 import io.waystation.spi.alarm.ReplicaAlarms;
 import io.waystation.spi.env.NodeClock;
 import io.waystation.spi.env.SerialExecutor;
+import io.waystation.spi.route.FloatingAddress;
+import io.waystation.spi.route.PublishedAddress;
 import io.waystation.wire.message.HostAddress;
 import io.waystation.wire.net.RequestHandler;
 
@@ -80,7 +83,8 @@ final class ClientServices implements AutoCloseable {
                         engine.topics(),
                         engine.redeliveries(),
                         clock,
-                        zones);
+                        zones,
+                        () -> engine.replica().isMaster() && hasMovingAddress(engine.replica()));
         traffic = new Traffic(clock, new ZoneTraffic(zones::zoneOf, engine.view()));
         clients = new SeenClients(clock);
         context =
@@ -228,6 +232,7 @@ final class ClientServices implements AutoCloseable {
         if (forwarder.forwardsReads()) {
             pulls.release(RequestForwarder::hasStaleRoute);
         }
+        sessions.restartLostPulls();
         pulls.expire();
         pops.expire();
         return pulls.isHolding() || pops.isHolding() || sessions.hasConsumers();
@@ -255,5 +260,10 @@ final class ClientServices implements AutoCloseable {
         pulls.close();
         pops.close();
         forwarder.close();
+    }
+
+    private static boolean hasMovingAddress(ReplicaView replica) {
+        return !PublishedAddress.of(replica.options()).equals(PublishedAddress.NONE)
+                || FloatingAddress.of(replica.options()).isPresent();
     }
 }

@@ -14,6 +14,7 @@ import io.waystation.spi.env.SerialExecutor;
 import io.waystation.spi.route.BrokerRoute;
 import io.waystation.spi.route.RouteRegistry;
 import io.waystation.spi.route.TopicRoute;
+import io.waystation.wire.health.HealthCheck;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -38,7 +39,12 @@ public final class RoutePublisher {
     private long publishedId;
     private String publishedEndpoint = "";
 
-    RoutePublisher(NodeServices node, BrokerOptions options, BrokerPort port, GroupEngine engine) {
+    RoutePublisher(
+            NodeServices node,
+            BrokerOptions options,
+            BrokerPort port,
+            HealthCheck check,
+            GroupEngine engine) {
         this.engine = engine;
         this.registry = node.routes();
         this.options = options;
@@ -59,6 +65,7 @@ public final class RoutePublisher {
                         options.node(),
                         registry,
                         engine.alarms(),
+                        check::balancerChecks,
                         new BalancerProbe(options.group(), node::verifyingContext));
     }
 

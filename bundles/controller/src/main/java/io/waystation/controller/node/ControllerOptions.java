@@ -34,6 +34,15 @@ record ControllerOptions(NodeId self, VoterOptions voters, Path directory) {
     static ControllerOptions of(
             NodeId self, String[] nodes, String[] voters, String[] groups, Path directory) {
         List<NodeId> all = Arrays.stream(nodes).map(ControllerOptions::name).toList();
+        Map<GroupName, List<NodeId>> members = members(groups);
+        List<NodeId> placed = members.values().stream().flatMap(List::stream).toList();
+        if (all.size() == 2 && !placed.contains(self) && !all.containsAll(placed)) {
+            // A later node knows one member and has a copy of the groups. It must not found a
+            // cluster.
+            List<NodeId> member = all.stream().filter(node -> !node.equals(self)).toList();
+            return new ControllerOptions(
+                    self, new VoterOptions(member, LeaseTimes.DEFAULT, Map.of()), directory);
+        }
         List<NodeId> chosen =
                 voters.length > 0
                         ? Arrays.stream(voters).map(NodeId::new).toList()
@@ -46,16 +55,27 @@ record ControllerOptions(NodeId self, VoterOptions voters, Path directory) {
                         && chosen.size() <= ConfigurationCatalogue.VOTERS_MAX,
                 "controller.voters: %s are not one, three or five of cluster.nodes",
                 chosen);
+        members.forEach(
+                (group, groupNodes) ->
+                        Check.input(
+                                all.containsAll(groupNodes),
+                                "broker.groups: %s has unknown nodes; list all of %s in"
+                                    + " cluster.nodes",
+                                group,
+                                groupNodes));
+        return new ControllerOptions(
+                self, new VoterOptions(chosen, LeaseTimes.DEFAULT, members), directory);
+    }
+
+    private static Map<GroupName, List<NodeId>> members(String[] groups) {
         Map<GroupName, List<NodeId>> members = new TreeMap<>();
         for (String group : groups) {
             int at = group.indexOf('@');
-            List<NodeId> groupNodes =
-                    Arrays.stream(group.substring(at + 1).split("\\+")).map(NodeId::new).toList();
-            Check.input(all.containsAll(groupNodes), "broker.groups: %s has unknown nodes", group);
-            members.put(new GroupName(group.substring(0, at)), groupNodes);
+            members.put(
+                    new GroupName(group.substring(0, at)),
+                    Arrays.stream(group.substring(at + 1).split("\\+")).map(NodeId::new).toList());
         }
-        return new ControllerOptions(
-                self, new VoterOptions(chosen, LeaseTimes.DEFAULT, members), directory);
+        return members;
     }
 
     ControllerOptions withRecoveryWaitMs(long waitMs) {

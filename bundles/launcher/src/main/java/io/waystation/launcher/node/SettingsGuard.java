@@ -67,6 +67,24 @@ public final class SettingsGuard {
         return guard;
     }
 
+    /**
+     * Lets the next start of a stopped node use these changes, even if they weaken security.
+     *
+     * @param changes the new values by key; an empty one restores the default
+     */
+    public static void confirm(Home home, Map<String, String> changes) throws IOException {
+        RecordedSettings record = new RecordedSettings(home);
+        Map<String, String> recorded = new TreeMap<>(record.read().orElse(Map.of()));
+        Map<String, String> next = new TreeMap<>(recorded);
+        next.putAll(changes);
+        next.values().removeIf(String::isEmpty);
+        Set<String> weakened = SecuritySettings.weakened(recorded, next).keySet();
+        if (!weakened.isEmpty()) {
+            weakened.forEach(key -> recorded.compute(key, (_, _) -> next.get(key)));
+            record.write(recorded);
+        }
+    }
+
     /** Returns the settings with which the node runs. */
     public Settings running() {
         return running;

@@ -3,6 +3,8 @@ package io.waystation.management.service;
 import io.waystation.management.cluster.Nodes;
 import io.waystation.management.cluster.RestartCoordinator;
 import io.waystation.management.cluster.plugin.PluginExtensions;
+import io.waystation.management.cluster.stop.StopApi;
+import io.waystation.management.cluster.stop.StopGuard;
 import io.waystation.management.core.auth.SessionRegistry;
 import io.waystation.management.core.connect.Cluster;
 import io.waystation.management.core.connect.GroupReader;
@@ -10,6 +12,7 @@ import io.waystation.management.core.feature.Duty;
 import io.waystation.management.core.feature.LocalNode;
 import io.waystation.management.core.feature.ManagementFeature;
 import io.waystation.management.core.feature.NodeServices;
+import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.management.core.state.KeyValueCache;
 import io.waystation.management.core.state.PeriodicRefresh;
 import io.waystation.management.monitoring.alert.AlarmBoard;
@@ -24,6 +27,7 @@ import io.waystation.management.monitoring.prometheus.Monitoring;
 import io.waystation.management.security.acl.NodeAccess;
 import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.tls.NodeTls;
+import io.waystation.spi.topology.ClusterTopology;
 import io.waystation.spi.transport.NodeTransport;
 
 import org.slf4j.Logger;
@@ -39,7 +43,7 @@ final class SamplingFeature implements ManagementFeature {
 
     @Override
     public List<Class<?>> endpoints() {
-        return List.of(History.class, Availability.class);
+        return List.of(History.class, Availability.class, StopApi.class);
     }
 
     @Override
@@ -61,6 +65,7 @@ final class SamplingFeature implements ManagementFeature {
                 node.get(NodeLookup.class)::isStopping,
                 () -> Math.max(1, transport.nodes().size()));
         monitoring.watchLockout(node.get(NodeAccess.class)::lockout);
+        monitoring.watchUpdate(node.add(stopGuard(node))::holdsUpdate);
         monitoring.watchJms(history.traffic().jms()::latest);
         monitoring.watchProbes(node.get(NodeProbes.class));
         node.onStop(monitoring::close);
@@ -74,6 +79,16 @@ final class SamplingFeature implements ManagementFeature {
         node.onStop(sampler::close);
         // Closing the client first ends the requests for which a sample waits.
         node.onStop(node.get(Cluster.class)::close);
+    }
+
+    private static StopGuard stopGuard(NodeServices node) {
+        return new StopGuard(
+                node.get(LocalNode.class),
+                node.get(GroupReader.class),
+                node.get(NodeCalls.class),
+                node.get(RestartCoordinator.class),
+                node.get(ClusterTopology.class),
+                node.get(NodeLookup.class)::isStopping);
     }
 
     private static void collectAlarms(NodeServices node) {

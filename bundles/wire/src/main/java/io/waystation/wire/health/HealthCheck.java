@@ -4,6 +4,7 @@ import io.netty.channel.ChannelHandler;
 
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
@@ -20,6 +21,10 @@ public final class HealthCheck {
     /** The path of a name server's check. */
     public static final String NAME_SERVER_PATH = "/health/nameserver";
 
+    /** The request header with which a node marks its own checks. */
+    public static final String FROM_NODE = "Waystation-Probe";
+
+    private final AtomicLong balancerChecks = new AtomicLong();
     private final String serverId = UUID.randomUUID().toString();
     private final String path;
     private final Supplier<CompletableFuture<Boolean>> isUp;
@@ -45,10 +50,18 @@ public final class HealthCheck {
         return new HealthCheckDetector(this);
     }
 
-    CompletableFuture<String> respond(String target) {
+    /** Returns the number of checks so far, apart from those of nodes. */
+    public long balancerChecks() {
+        return balancerChecks.get();
+    }
+
+    CompletableFuture<String> respond(String target, boolean isFromNode) {
         if (!target.equals(path)) {
             return CompletableFuture.completedFuture(
                     response("404 Not Found", "This port answers only GET " + path));
+        }
+        if (!isFromNode) {
+            balancerChecks.incrementAndGet();
         }
         return isUp.get()
                 .handle(

@@ -50,7 +50,8 @@ final class HealthCheckDetector extends ByteToMessageDecoder {
         if (received.contains("\n\r\n") || received.contains("\n\n")) {
             isAnswered = true;
             String target = TARGET_END.split(received.substring(START.length()), 2)[0];
-            check.respond(target).thenAccept(response -> send(context, response));
+            check.respond(target, received.contains(HealthCheck.FROM_NODE))
+                    .thenAccept(response -> send(context, response));
         } else if (received.length() == REQUEST_BYTES_MAX) {
             isAnswered = true;
             send(

@@ -4,9 +4,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** A running HAProxy in TCP mode. Not thread-safe. */
 public final class HaProxy implements AutoCloseable {
@@ -24,6 +24,8 @@ public final class HaProxy implements AutoCloseable {
                 timeout server 1m
             """;
 
+    private static final String FOUND_SLAVE = "Server group-.* is DOWN";
+
     private final ServerProcess process;
 
     /**
@@ -40,10 +42,23 @@ public final class HaProxy implements AutoCloseable {
      * Starts HAProxy with a file that a node has generated, and waits until it has found a slave.
      */
     public static HaProxy generated(Path directory, String file) throws IOException {
-        return new HaProxy(directory, file, "Server group-.* is DOWN");
+        return new HaProxy(directory, file, FOUND_SLAVE);
     }
 
-    private HaProxy(Path directory, String file, String readyLine) throws IOException {
+    /** Starts a second process that takes the ports over, as a reload does. */
+    public HaProxy reload(Path directory, String file) throws IOException {
+        return new HaProxy(
+                directory, file, FOUND_SLAVE, "-sf", process.pids().getFirst().toString());
+    }
+
+    public boolean isRunning() {
+        return process.pids().stream()
+                .flatMap(pid -> ProcessHandle.of(pid).stream())
+                .anyMatch(ProcessHandle::isAlive);
+    }
+
+    private HaProxy(Path directory, String file, String readyLine, String... options)
+            throws IOException {
         Prerequisites.require(Files.isExecutable(PROGRAM), "Install the package haproxy");
         Path settings =
                 Files.writeString(Files.createDirectories(directory).resolve("haproxy.cfg"), file);
@@ -51,7 +66,14 @@ public final class HaProxy implements AutoCloseable {
                 ServerProcess.start(
                         new ServerProcess.Launch(
                                 "haproxy",
-                                List.of(PROGRAM.toString(), "-db", "-f", settings.toString()),
+                                Stream.concat(
+                                                Stream.of(
+                                                        PROGRAM.toString(),
+                                                        "-db",
+                                                        "-f",
+                                                        settings.toString()),
+                                                Stream.of(options))
+                                        .toList(),
                                 Map.of(),
                                 directory,
                                 Pattern.compile(readyLine)));

@@ -35,7 +35,15 @@ final class BalancerWatchTest {
     private final Map<String, String> alarms = new HashMap<>();
     private final Set<String> probed = new HashSet<>();
     private final BalancerWatch watch =
-            new BalancerWatch(GROUP, SELF, nameServer.registry(), new Alarms(), this::probe);
+            new BalancerWatch(
+                    GROUP,
+                    SELF,
+                    nameServer.registry(),
+                    new Alarms(),
+                    () -> this.checks,
+                    this::probe);
+    private long checks;
+    private boolean isChecked = true;
     private Verdict verdict = Verdict.WORKS;
     private long nowNs;
 
@@ -88,11 +96,25 @@ final class BalancerWatchTest {
         assertEquals(Map.of(), alarms);
     }
 
+    @Test
+    void warnsWhileNoBalancerChecksThisReplica() {
+        isChecked = false;
+        run(60, Verdict.WORKS, PublishedAddress.NONE);
+        run(35, Verdict.WORKS, ADDRESS);
+        assertEquals(Map.of(), alarms);
+        run(10, Verdict.WORKS, ADDRESS);
+        assertEquals(Set.of(BalancerWatch.UNCHECKED_ALARM), alarms.keySet());
+        isChecked = true;
+        run(1, Verdict.WORKS, ADDRESS);
+        assertEquals(Map.of(), alarms);
+    }
+
     private void run(int seconds, Verdict next, PublishedAddress desired) {
         verdict = next;
         for (int i = 0; i < seconds; i++) {
             publish(SELF, 0, watch.current());
             nowNs += TimeUnit.SECONDS.toNanos(1);
+            checks += isChecked ? 1 : 0;
             watch.poll(desired, nowNs);
         }
     }

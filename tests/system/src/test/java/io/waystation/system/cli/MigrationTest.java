@@ -24,7 +24,8 @@ import java.util.Random;
 import java.util.stream.Stream;
 
 /**
- * Imports a RocketMQ installation into a real node, as {@code docs/tasks/migrating.md} describes.
+ * Imports a RocketMQ installation into a real node, as {@code
+ * docs/tasks/migrate-rocketmq.md#import-only-the-configuration} describes.
  */
 @Tag("full")
 @Tag("node")

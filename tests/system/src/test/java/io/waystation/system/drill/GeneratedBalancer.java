@@ -9,6 +9,7 @@ import io.waystation.system.server.CommandLine;
 import io.waystation.system.server.HaProxy;
 
 import java.io.IOException;
+import java.nio.file.Path;
 
 /** HAProxy in front of a local cluster, with the file that its command line generates. */
 record GeneratedBalancer(LocalCluster cluster) {
@@ -29,14 +30,20 @@ record GeneratedBalancer(LocalCluster cluster) {
     }
 
     HaProxy start(boolean proxyProtocol) throws IOException {
-        return HaProxy.generated(
-                cluster.home("n1").resolveSibling("haproxy"),
-                command(
-                        "cluster",
-                        "load-balancer",
-                        "--haproxy",
-                        "--bind=" + HOST,
-                        "--proxy-protocol=" + proxyProtocol));
+        return HaProxy.generated(directory("haproxy"), file(proxyProtocol));
+    }
+
+    Path directory(String name) {
+        return cluster.home("n1").resolveSibling(name);
+    }
+
+    String file(boolean proxyProtocol) {
+        return command(
+                "cluster",
+                "load-balancer",
+                "--haproxy",
+                "--bind=" + HOST,
+                "--proxy-protocol=" + proxyProtocol);
     }
 
     void publish(String group) throws IOException {

@@ -3,6 +3,7 @@ package io.waystation.system.drill;
 import static io.waystation.system.drill.TestCluster.GROUP;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
@@ -28,6 +29,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 
 /** Tests a published address with HAProxy, node processes and RocketMQ's default clients. */
 @Tag("full")
@@ -41,7 +43,7 @@ final class LoadBalancerFailoverTest {
 
     /**
      * Without the balancer, the clients would wait for their first refresh, 30 s after they start.
-     * A RocketMQ 4 consumer waits as long for a pull that HAProxy has cut off.
+     * A RocketMQ 4 consumer would wait as long for a pull that HAProxy has cut off.
      */
     private static final Duration BEFORE_REFRESH = Duration.ofSeconds(20);
 
@@ -78,6 +80,55 @@ final class LoadBalancerFailoverTest {
         }
     }
 
+    @Test
+    void aReplicaThatTheFileLacksIsReportedUntilAReload() throws Exception {
+        try (TestCluster nodes = new TestCluster(NodeKind.PROCESS, 1, "sync", Map.of()).start()) {
+            nodes.awaitStable("n1");
+            nodes.run("n1", "config", "set", "cluster.failureDetectionMs=3s");
+            nodes.run("n1", "topic", "create", TOPIC);
+            GeneratedBalancer balancer = new GeneratedBalancer(nodes.cluster());
+            String file = balancer.file(false);
+            String slave =
+                    nodes.query("n1", "broker-group", "list")
+                            .path(0)
+                            .path("replicas")
+                            .valueStream()
+                            .filter(replica -> replica.path("state").asText().equals("SLAVE"))
+                            .findFirst()
+                            .orElseThrow()
+                            .path("address")
+                            .asText();
+            try (HaProxy outdated =
+                    HaProxy.generated(
+                            balancer.directory("outdated"),
+                            file.replaceAll(".* " + Pattern.quote(slave) + "\n", ""))) {
+                balancer.publish(GROUP);
+                balancer.awaitPublished(GROUP);
+                awaitCheck(nodes, "the alarm", "BALANCER_NOT_CHECKING");
+                assertFalse(
+                        nodes.execute("n1", "cluster", "check", "--json")
+                                .out()
+                                .contains("CLIENTS_FOLLOW_ADDRESS"));
+
+                try (DefaultClients old =
+                        new DefaultClients(ClientVersion.V4_9_8, nodes.cluster().nameServers())) {
+                    old.consume(TOPIC);
+                    awaitDelivery(old, send(List.of(old), TestCluster.LIMIT), TestCluster.LIMIT);
+                    try (HaProxy _ = outdated.reload(balancer.directory("reloaded"), file)) {
+                        // A process that kept its connections would no longer close them for a
+                        // failed master.
+                        Awaitility.await()
+                                .atMost(BEFORE_REFRESH)
+                                .until(() -> !outdated.isRunning());
+                        awaitDelivery(old, send(List.of(old), BEFORE_REFRESH), BEFORE_REFRESH);
+                        System.out.println(old.describePauses());
+                        awaitCheck(nodes, "the advice", "CLIENTS_FOLLOW_ADDRESS");
+                    }
+                }
+            }
+        }
+    }
+
     private void handOver(TestCluster nodes, String nameServer) {
         String next = nodes.master().equals("n1") ? "n2" : "n1";
         try (DefaultClients old = new DefaultClients(ClientVersion.V4_9_8, nameServer)) {
@@ -106,7 +157,7 @@ final class LoadBalancerFailoverTest {
             fault.accept(master);
             Set<String> after = send(clients, BEFORE_REFRESH);
             awaitDelivery(current, after, BEFORE_REFRESH);
-            awaitDelivery(old, after, TestCluster.LIMIT);
+            awaitDelivery(old, after, BEFORE_REFRESH);
             System.out.println(old.describePauses() + "\n" + current.describePauses());
             repair.accept(master);
         }

@@ -17,11 +17,13 @@ import io.waystation.wire.body.MessageQueue;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
@@ -55,7 +57,7 @@ public final class PlannedLoad implements AutoCloseable {
      */
     private final List<Integer> sent = new ArrayList<>();
 
-    private long longestNs;
+    private final AtomicLong longestNs = new AtomicLong();
 
     public PlannedLoad(String nameServers, String topic) {
         this(ClientOptions.of(nameServers), topic);
@@ -81,9 +83,14 @@ public final class PlannedLoad implements AutoCloseable {
             } catch (WaystationException e) {
                 failures.add(number + ": " + e);
             }
-            longestNs = Math.max(longestNs, System.nanoTime() - startNs);
+            longestNs.accumulateAndGet(System.nanoTime() - startNs, Math::max);
             LockSupport.parkNanos(PERIOD_NS);
         }
+    }
+
+    /** Returns the duration of the slowest send since the last call. */
+    public Duration takeLongestSend() {
+        return Duration.ofNanos(longestNs.getAndSet(0));
     }
 
     /** Waits until 200 more messages are acknowledged. */
@@ -108,7 +115,7 @@ public final class PlannedLoad implements AutoCloseable {
         LOG.info(
                 "{} messages, the slowest in {} ms, {} attempts at the most",
                 sent.size(),
-                longestNs / 1_000_000,
+                longestNs.get() / 1_000_000,
                 attemptsMax.get());
         assertEquals(List.of(), List.copyOf(failures));
         long startNs = System.nanoTime();

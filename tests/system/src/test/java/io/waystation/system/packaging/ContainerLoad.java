@@ -2,7 +2,10 @@ package io.waystation.system.packaging;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.waystation.client.ClientOptions;
 import io.waystation.system.drill.PlannedLoad;
+import io.waystation.wire.Credentials;
+import io.waystation.wire.net.TlsOptions;
 
 import org.junit.jupiter.api.Assertions;
 import org.junit.platform.commons.JUnitException;
@@ -14,16 +17,40 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * A {@link PlannedLoad} inside a {@link DebianContainer}, which ends with the container. Like an
- * application, it keeps the client library that was installed at its start. Not thread-safe.
+ * A {@link PlannedLoad} in a {@link DebianContainer} or beside {@link Kubernetes}, which ends with
+ * that machine. Not thread-safe.
  */
 final class ContainerLoad {
     private static final int MORE = 'm';
+    private static final int PAUSE = 'p';
 
     private final Process process;
     private final Path log;
 
-    /** Starts the load; {@code packages} is the directory that the container has mounted. */
+    /** Starts the load on the release {@code mq}, with the CA in {@code ca.pem}. */
+    ContainerLoad(Kubernetes cluster) throws Exception {
+        String secretKey =
+                cluster.run(
+                        "kubectl get secret mq --output 'jsonpath={.data.client-secret-key}' |"
+                            + " base64 --decode");
+        Shell java =
+                cluster.shell()
+                        .within(
+                                System.getProperty("java.home") + "/bin/java",
+                                "-XX:TieredStopAtLevel=1",
+                                "-cp",
+                                System.getProperty("java.class.path"),
+                                ContainerLoad.class.getName(),
+                                "mq.default.svc.cluster.local:9876",
+                                secretKey);
+        log = cluster.directory().resolve("load.log");
+        process = new ProcessBuilder(java.prefix()).redirectError(log.toFile()).start();
+    }
+
+    /**
+     * Starts the load; {@code packages} is the directory that the container has mounted. Like an
+     * application, it keeps the client library that was installed at its start.
+     */
     ContainerLoad(Shell system, Path packages, String nameServers) throws Exception {
         for (Class<?> type :
                 List.of(
@@ -56,6 +83,14 @@ final class ContainerLoad {
         assertEquals(MORE, process.getInputStream().read(), "the load has ended; see " + log);
     }
 
+    /** Returns the longest send since the last call, in tenths of a second; at most 255. */
+    int takeLongestPause() throws IOException {
+        awaitMore();
+        process.getOutputStream().write(PAUSE);
+        process.getOutputStream().flush();
+        return process.getInputStream().read();
+    }
+
     /** See {@link PlannedLoad#check}. */
     void check() throws IOException, InterruptedException {
         process.getOutputStream().close();
@@ -66,10 +101,20 @@ final class ContainerLoad {
     public static void main(String[] arguments) throws Exception {
         PrintStream responses = System.out;
         System.setOut(System.err);
-        try (PlannedLoad load = new PlannedLoad(arguments[0], "Load")) {
-            while (System.in.read() == MORE) {
-                load.awaitMore();
-                responses.write(MORE);
+        ClientOptions options = ClientOptions.of(arguments[0]);
+        if (arguments.length > 1) {
+            options =
+                    options.tls(TlsOptions.trusting(Path.of("ca.pem")))
+                            .credentials(new Credentials("application", arguments[1]));
+        }
+        try (PlannedLoad load = new PlannedLoad(options, "Load")) {
+            for (int request = System.in.read(); request >= 0; request = System.in.read()) {
+                if (request == MORE) {
+                    load.awaitMore();
+                    responses.write(MORE);
+                } else {
+                    responses.write((int) Math.min(255, load.takeLongestSend().toMillis() / 100));
+                }
                 responses.flush();
             }
             load.check();

@@ -1,261 +1,249 @@
 package io.waystation.system.packaging;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-
 import io.waystation.system.server.Locations;
-import io.waystation.system.server.Prerequisites;
 
-import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Base64;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.FutureTask;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
-/**
- * Installs the chart on a real API server, and runs the pods that it describes, without a kubelet.
- */
+/** Operates one release of the chart under a kubelet and load, with the commands of the manual. */
 @Tag("full")
 @Tag("packages")
+@TestMethodOrder(OrderAnnotation.class)
 final class HelmChartTest {
-    private static final String PROGRAMS =
-            System.getenv().getOrDefault("KUBERNETES_BIN", "/usr/local/bin");
-    private static final Path CHART = Locations.root().resolve("appliance-config/helm/waystation");
-    private static final String API = "api";
-    private static final String BALANCER = "mq-master.default.svc.cluster.local";
-    private static final List<String> NODES =
-            IntStream.range(0, 3)
-                    .mapToObj(i -> "mq-" + i + ".mq-nodes.default.svc.cluster.local")
-                    .toList();
-    private static final int MESSAGES = 200;
+    private static final String DOMAIN = ".default.svc.cluster.local";
+    private static final String MASTER_CHECK =
+            "curl --silent --fail --max-time 5 http://$1:10911/health/master/g1";
 
-    private static final String API_SERVER =
+    private static final String COMPANY_CERTIFICATE =
             """
-            openssl genrsa -out accounts.key 2048
-            echo 'secret,admin,admin,system:masters' > tokens.csv
-            setpriv --pdeathsig KILL $1/etcd --data-dir etcd --unsafe-no-fsync --log-level error &
-            exec $1/kube-apiserver --etcd-servers http://127.0.0.1:2379 --cert-dir certificates --bind-address 127.0.0.1 \\
-              --advertise-address 192.0.2.1 --service-cluster-ip-range 10.0.0.0/24 --token-auth-file tokens.csv \\
-              --service-account-issuer test --service-account-key-file accounts.key --service-account-signing-key-file accounts.key
+            new="openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 365"
+            $new -subj /CN=Company -keyout company.key -out company.pem
+            $new -subj /CN=mq -keyout tls.key -out tls.crt -CA company.pem -CAkey company.key -addext basicConstraints=CA:FALSE \\
+              -addext "subjectAltName=DNS:*.mq-nodes$1,DNS:mq$1,DNS:mq-master$1"
+            kubectl create secret generic company --from-file tls.crt --from-file tls.key --from-file ca.crt=company.pem
             """;
 
-    private static final String KUBECONFIG =
-            """
-            {"apiVersion": "v1", "kind": "Config", "current-context": "test",
-             "clusters": [{"name": "test", "cluster": {"server": "https://127.0.0.1:6443", "insecure-skip-tls-verify": true}}],
-             "users": [{"name": "test", "user": {"token": "secret"}}],
-             "contexts": [{"name": "test", "context": {"cluster": "test", "user": "test"}}]}
-            """;
+    private static Kubernetes cluster;
+    private static Path chart;
+    private static ContainerLoad load;
 
-    /** HAProxy asks a DNS server for the pods' addresses. */
-    private static final String DNS =
-            """
-            echo 'nameserver 127.0.0.1' > resolv.conf
-            mount --bind resolv.conf /etc/resolv.conf
-            setpriv --pdeathsig KILL dnsmasq --no-daemon --no-resolv --conf-file=/dev/null --listen-address 127.0.0.1 --bind-interfaces &
-            exec "$@"
-            """;
+    @BeforeAll
+    static void install() throws Exception {
+        Image image = Image.current();
+        cluster = new Kubernetes("chart");
+        chart = cluster.load(image);
+        cluster.run("helm install mq \"$1\" --wait --timeout 15m " + Kubernetes.SMALL, chart);
+        cluster.run(COMPANY_CERTIFICATE, DOMAIN);
+        cluster.run("{ kubectl exec mq-0 -- waystation tls ca; cat company.pem; } > ca.pem");
+        load = new ContainerLoad(cluster);
+        load.awaitMore();
+    }
 
-    @AutoClose private Pods pods;
+    @AfterAll
+    static void stop() throws Exception {
+        if (cluster != null) {
+            cluster.close();
+        }
+    }
 
     @Test
-    void threeNodesFormASecureClusterAndLoseNothingWithTheirMaster() throws Exception {
-        Prerequisites.require(
-                Files.isExecutable(Path.of(PROGRAMS, "kube-apiserver"))
-                        && Files.isExecutable(Path.of("/usr/sbin/dnsmasq")),
-                "install dnsmasq, and name the directory with helm, kubectl, kube-apiserver and"
-                        + " etcd in KUBERNETES_BIN");
-        pods = new Pods(Stream.concat(NODES.stream(), Stream.of(BALANCER, API)).toList());
-        install();
-        runPods();
-        pods.await(() -> pods.areHealthy(NODES));
-        pods.await(
-                () ->
-                        pods.exec(NODES.getFirst(), "waystation cluster check || true")
-                                .contains("With a load balancer"));
-        Files.writeString(
-                pods.directory().resolve("ca.pem"),
-                pods.exec(NODES.getFirst(), "waystation tls ca"));
-        String client =
-                " --nameserver '%s' --tls --ca ca.pem --timeout 60"
-                        .formatted(
-                                NODES.stream()
-                                        .map(node -> node + ":9876")
-                                        .collect(Collectors.joining(";")));
-        pods.exec(
-                BALANCER,
-                "printf 'accessKey: application\\n"
-                        + "secretKey: %s\\n"
-                        + "' $(cat mq/client-secret-key) > keys");
-
-        assertTrue(
-                pods.exec(BALANCER, "waystation send orders x" + client + " 2>&1 || true")
-                        .contains("NO_PERMISSION"));
+    @Order(1)
+    void theClusterIsSecureAndBalanced() throws Exception {
+        awaitCheck("With a load balancer");
+        assertContains(
+                "NO_PERMISSION",
+                cluster.run(
+                        "JAVA_HOME=$1 \"$2/bin/waystation\" send orders x --nameserver mq$3:9876"
+                            + " --tls --ca ca.pem || true",
+                        System.getProperty("java.home"),
+                        Locations.installation(),
+                        DOMAIN));
         String scrape =
-                "curl -s --cacert ca.pem https://"
-                        + NODES.getFirst()
-                        + ":8180/metrics -H \"Authorization: Bearer %s\"";
-        assertTrue(
-                pods.exec(BALANCER, scrape.formatted("$(cat mq/metrics-token)"))
-                        .contains("waystation_cluster_nodes 3"));
-        assertTrue(
-                pods.exec(BALANCER, scrape.formatted("wrong"))
-                        .startsWith("Send a valid API token"));
+                "curl --silent --cacert ca.pem https://mq-console$1:8180/metrics --header"
+                    + " \"Authorization: Bearer $2\"";
+        assertContains(
+                "waystation_cluster_nodes 3",
+                cluster.run(
+                        scrape,
+                        DOMAIN,
+                        cluster.run(
+                                "kubectl get secret mq --output 'jsonpath={.data.metrics-token}' |"
+                                    + " base64 --decode")));
+        assertContains("Send a valid API token", cluster.run(scrape, DOMAIN, "wrong"));
+        assertContains(":2A9F ", cluster.run("cat /proc/$(pgrep --newest haproxy)/net/tcp6"));
+    }
 
-        sendWhileTheMasterIsKilled(client + " --keys keys");
+    @Test
+    @Order(2)
+    void aChangeThatCannotWorkIsRefused() throws Exception {
+        cluster.run(
+                "kubectl create secret generic other --from-literal"
+                    + " cluster-secret=0123456789abcdef");
+        for (Map.Entry<String, String> value :
+                Map.of(
+                                "accessKey",
+                                "other",
+                                "clusterDomain",
+                                "example.test",
+                                "existingSecret",
+                                "other",
+                                "storage.className",
+                                "fast",
+                                "storage.size",
+                                "200Gi",
+                                "tls.secretName",
+                                "company",
+                                "trustedProxies",
+                                "everyone")
+                        .entrySet()) {
+            assertContains(
+                    value.getKey(),
+                    cluster.run(
+                            "! helm upgrade mq \"$1\" --reuse-values --set $2=$3",
+                            chart,
+                            value.getKey(),
+                            value.getValue()));
+        }
         assertEquals(
-                IntStream.rangeClosed(1, MESSAGES)
-                        .mapToObj(Integer::toString)
-                        .collect(Collectors.toSet()),
-                Set.copyOf(
-                        pods.exec(
-                                        BALANCER,
-                                        "waystation receive orders --count 1000"
-                                                + client
-                                                + " --keys keys")
-                                .lines()
-                                .toList()));
+                "1",
+                cluster.run(
+                        "kubectl get statefulset mq --output 'jsonpath={.metadata.generation}'"));
     }
 
-    /** Installs and upgrades the chart, and writes its volumes to directories of their names. */
-    private void install() throws Exception {
-        Files.writeString(pods.directory().resolve("kubeconfig"), KUBECONFIG);
-        pods.start(API, Map.of(), List.of("sh", "-ec", API_SERVER, "api", PROGRAMS));
-        pods.await(
-                () ->
-                        kubernetes("kubectl get namespace default --output name 2>&1 || true")
-                                .equals("namespace/default"));
-        kubernetes("kubectl label namespace default pod-security.kubernetes.io/warn=restricted");
-        kubernetes(
-                "helm template mq %s --set tls.secretName=mine,trustedProxies=10.0.0.0/8 | kubectl apply --dry-run=server --validate=strict --warnings-as-errors -f -"
-                        .formatted(CHART));
-        assertTrue(
-                kubernetes("helm template mq " + CHART + " --set storage.sise=1 2>&1 || true")
-                        .contains("sise"));
-
-        kubernetes("helm install mq " + CHART);
-        JsonNode secret = get("secret/mq").path("data");
-        kubernetes("helm upgrade mq " + CHART + " --set failureDetectionMs=5000");
-        assertEquals(secret, get("secret/mq").path("data"));
-        Path secrets = Files.createDirectory(pods.directory().resolve("mq"));
-        for (Map.Entry<String, JsonNode> file : secret.properties()) {
-            Files.write(
-                    secrets.resolve(file.getKey()),
-                    Base64.getDecoder().decode(file.getValue().asText()));
-        }
-        Files.writeString(
-                Files.createDirectory(pods.directory().resolve("mq-master")).resolve("haproxy.cfg"),
-                get("configmap/mq-master").at("/data/haproxy.cfg").asText());
+    @Test
+    @Order(3)
+    void theBalancerOutlastsDns() throws Exception {
+        String address =
+                cluster.run("kubectl get service mq-master --output 'jsonpath={.spec.clusterIP}'");
+        // HAProxy's default is to give its servers up after 30 s.
+        cluster.run(
+                "trap 'pkill -CONT dnsmasq' EXIT; pkill -STOP dnsmasq; for _ in $(seq 15); do sleep"
+                    + " 3; "
+                        + MASTER_CHECK
+                        + "; done",
+                address);
     }
 
-    private void runPods() throws Exception {
-        JsonNode node = get("statefulset/mq").at("/spec/template/spec");
-        JsonNode balancer = get("deployment/mq-master").at("/spec/template/spec");
-        pods.kill(API);
-        for (String host : NODES) {
-            pods.startNode(
-                    host,
-                    variables(node.at("/containers/0/env"), host.substring(0, host.indexOf('.'))),
-                    mounts(node));
-        }
-        pods.start(
-                BALANCER,
-                mounts(balancer),
-                Stream.concat(
-                                Stream.of("sh", "-ec", DNS, "dns"),
-                                balancer.at("/containers/0/command")
-                                        .valueStream()
-                                        .map(JsonNode::asText))
-                        .toList());
+    /** A rendered chart, as Argo CD applies it, cannot refuse the change. */
+    @Test
+    @Order(4)
+    void aNodeStartsAfterTheRollbackOfItsCertificate() throws Exception {
+        String apply =
+                "helm template mq \"$1\" --show-only templates/nodes.yaml --set tls.secretName=$2 "
+                        + Kubernetes.SMALL
+                        + " | kubectl apply --server-side --field-manager helm --filename -";
+        cluster.run(apply, chart, "company");
+        cluster.await(
+                "a start with the certificate",
+                "kubectl exec mq-2 -- grep ^tls.trust data/node.settings");
+        cluster.run(apply, chart, "");
+        cluster.awaitRollout();
+        load.awaitMore();
     }
 
-    /** Resolves a container's variables. The pod has no zone label. */
-    private static Map<String, String> variables(JsonNode declared, String pod) {
-        Map<String, String> values = new LinkedHashMap<>();
-        for (JsonNode variable : declared) {
-            boolean isName =
-                    variable.at("/valueFrom/fieldRef/fieldPath").asText().equals("metadata.name");
-            values.put(
-                    variable.path("name").asText(),
-                    isName
-                            ? pod
-                            : Pattern.compile("\\$\\((\\w+)\\)")
-                                    .matcher(variable.path("value").asText())
-                                    .replaceAll(name -> values.get(name.group(1))));
-        }
-        return values;
+    @Test
+    @Order(5)
+    void valuesAndCertificatesChangeUnderLoad() throws Exception {
+        upgrade(
+                "tls.secretName=company,tls.verifyNodes=false,trustedProxies=10.244.0.0/24,failureDetectionMs=3000");
+        cluster.run(
+                "kubectl get configmap mq-master --output yaml | grep send-proxy-v2; "
+                        + MASTER_CHECK,
+                "mq-master" + DOMAIN);
+        cluster.run(
+                "kubectl exec mq-0 -- waystation config show | grep 'cluster.failureDetectionMs"
+                    + " .*\\(3000\\|3s\\)'");
+        upgrade("tls.verifyNodes=true");
+        cluster.run(
+                "openssl s_client -connect mq-master$1:10911 -CAfile company.pem"
+                    + " -verify_return_error < /dev/null",
+                DOMAIN);
+        awaitCheck("With a load balancer");
     }
 
-    private Map<String, Path> mounts(JsonNode pod) {
-        Map<String, Path> mounts = new HashMap<>();
-        for (JsonNode volume : pod.path("volumes")) {
-            String source =
-                    volume.at("/secret/secretName").asText(volume.at("/configMap/name").asText());
-            for (JsonNode mount : pod.at("/containers/0/volumeMounts")) {
-                if (!source.isEmpty() && mount.path("name").equals(volume.path("name"))) {
-                    mounts.put(mount.path("mountPath").asText(), pods.directory().resolve(source));
-                }
-            }
-        }
-        return mounts;
+    @Test
+    @Order(6)
+    void aNodeWithANewVolumeRejoinsAfterARotation() throws Exception {
+        assertContains(
+                "Give the containers the new secret",
+                cluster.run("kubectl exec mq-0 -- waystation secrets rotate-cluster-secret"));
+        awaitCheck("could not rejoin");
+        cluster.run(block("rotated"));
+        cluster.await(
+                "the end of the alarm",
+                "kubectl exec mq-0 -- waystation cluster check > check; grep -q 'load balancer'"
+                    + " check && ! grep 'could not rejoin' check");
+        cluster.run(
+                "kubectl delete persistentvolumeclaim home-mq-1 --wait=false; kubectl delete pod"
+                    + " mq-1");
+        cluster.await("the new replica", "kubectl exec mq-1 -- waystation health");
+        cluster.awaitRollout();
+        load.awaitMore();
+        load.check();
     }
 
-    /**
-     * The sender's input continues until the master is dead. Its exit code says that all is stored.
-     */
-    private void sendWhileTheMasterIsKilled(String client) throws Exception {
-        String script =
-                "{ for i in $(seq %d); do echo $i; [ -e killed ] || sleep 1; done; } | waystation send orders%s"
-                        .formatted(MESSAGES, client);
-        FutureTask<String> sender = new FutureTask<>(() -> pods.exec(BALANCER, script));
-        Thread.startVirtualThread(sender);
-        pods.await(
-                () ->
-                        sender.isDone()
-                                || pods.exec(
-                                                BALANCER,
-                                                "waystation receive orders --count 1000"
-                                                        + client
-                                                        + " || true")
-                                        .lines()
-                                        .anyMatch("3"::equals));
-        assertFalse(sender.isDone(), "The sender has ended early");
-        for (String node : NODES) {
-            if (pods.exec(BALANCER, "curl -s http://" + node + ":10911/health/master/g1")
-                    .equals("UP")) {
-                pods.kill(node);
-                Files.createFile(pods.directory().resolve("killed"));
-                break;
-            }
-        }
-        assertTrue(Files.exists(pods.directory().resolve("killed")), "No node is the master");
-        sender.get();
+    @Test
+    @Order(7)
+    void theConsoleAndRecoveryCommandsWorkInAnOutage() throws Exception {
+        cluster.run(block("stop"));
+        cluster.await(
+                "the stopped pod",
+                "kubectl exec mq-1 --container stopped -- waystation node rejoin --dry-run");
+        cluster.signal("mq-0", "STOP");
+        cluster.signal("mq-2", "KILL");
+        cluster.run(
+                "kubectl wait --for condition=Ready=false pod/mq-0 pod/mq-1 pod/mq-2 --timeout 2m");
+        assertEquals(
+                "3",
+                cluster.run(
+                        "kubectl get endpointslices --selector"
+                            + " kubernetes.io/service-name=mq-console --output json | jq"
+                            + " '[.items[].endpoints[] | select(.conditions.ready)] | length'"));
+        cluster.await(
+                "a console without a master",
+                "curl --silent --insecure https://mq-2.mq-nodes$1:8180/health/ready | grep DOWN",
+                DOMAIN);
+        cluster.signal("mq-0", "CONT");
+        cluster.run(block("start"));
+        cluster.awaitRollout();
     }
 
-    private JsonNode get(String object) throws Exception {
-        return new ObjectMapper().readTree(kubernetes("kubectl get --output json " + object));
+    @Test
+    @Order(8)
+    void anUninstallationStopsAllNodes() throws Exception {
+        cluster.run(
+                "helm uninstall mq; kubectl wait --for delete pod/mq-0 pod/mq-1 pod/mq-2 --timeout"
+                    + " 4m");
     }
 
-    private String kubernetes(String script) throws Exception {
-        return pods.exec(
-                API,
-                "export PATH=%s:$PATH HOME=$PWD KUBECONFIG=$PWD/kubeconfig; %s"
-                        .formatted(PROGRAMS, script));
+    private static void upgrade(String values) throws Exception {
+        cluster.run("helm upgrade mq \"$1\" --reuse-values --set $2", chart, values);
+        cluster.awaitRollout();
+        load.awaitMore();
+    }
+
+    private static void awaitCheck(String text) {
+        cluster.await(text, "kubectl exec mq-0 -- waystation cluster check | grep \"$1\"", text);
+    }
+
+    private static String block(String name) throws Exception {
+        String page = Files.readString(Locations.root().resolve("docs/tasks/kubernetes.md"));
+        return page.split("```sh " + name + "\n", -1)[1].split("```", -1)[0];
+    }
+
+    private static void assertContains(String expected, String output) {
+        assertTrue(output.contains(expected), output);
     }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
+import io.waystation.system.release.PreviousPackage;
 import io.waystation.system.server.Locations;
 import io.waystation.system.server.Prerequisites;
 
@@ -36,7 +37,16 @@ record Image(Path directory, JsonNode config) {
         return build("next", "--fast", "--version", NEXT_VERSION);
     }
 
-    static synchronized Image build(String name, String... options) throws Exception {
+    static Image previous() throws Exception {
+        return build(PreviousPackage.LATEST.script(), "previous", "--fast");
+    }
+
+    static Image build(String name, String... options) throws Exception {
+        return build(Locations.root().resolve("installer/package.sh"), name, options);
+    }
+
+    private static synchronized Image build(Path script, String name, String... options)
+            throws Exception {
         requireTools();
         Path directory = ALL.resolve(name);
         Path file = directory.resolve("config.json");
@@ -47,7 +57,7 @@ record Image(Path directory, JsonNode config) {
             Shell.HOST.run(
                     """
                     rm -rf --one-file-system "$1"
-                    JAVA_HOME=$2 installer/package.sh --no-build --output "$1" "${@:3}" image
+                    JAVA_HOME=$2 "$3" --no-build --output "$1" "${@:4}" image
                     cd "$1" && mkdir layout
                     tar -xf *.tar -C layout
                     umoci raw unpack --image "layout:$(umoci list --layout layout)" root
@@ -56,7 +66,9 @@ record Image(Path directory, JsonNode config) {
                     """,
                     Stream.concat(
                                     Stream.of(
-                                            directory.toString(), System.getProperty("java.home")),
+                                            directory.toString(),
+                                            System.getProperty("java.home"),
+                                            script.toString()),
                                     Stream.of(options))
                             .toArray());
             BUILT.add(name);

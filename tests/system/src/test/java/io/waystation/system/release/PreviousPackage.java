@@ -24,12 +24,9 @@ public enum PreviousPackage {
 
     /** Writes the {@code .deb} and its checksums to a directory. */
     public void buildDeb(Path output) throws IOException, InterruptedException {
-        // An installed tree would not do, because it lacks the script.
-        Path script =
-                Release.build(release.commit()).tree().resolve("../../package.sh").normalize();
         ProcessBuilder command =
                 new ProcessBuilder(
-                        script.toString(),
+                        script().toString(),
                         "--no-build",
                         "--fast",
                         "--output",
@@ -37,5 +34,10 @@ public enum PreviousPackage {
                         "deb");
         command.environment().put("JAVA_HOME", System.getProperty("java.home"));
         Release.execute(command);
+    }
+
+    /** Builds the release, and returns its {@code package.sh}, which an installed tree lacks. */
+    public Path script() throws IOException, InterruptedException {
+        return Release.build(release.commit()).tree().resolve("../../package.sh").normalize();
     }
 }

@@ -1,10 +1,9 @@
 package io.waystation.broker.group.retention;
 
-import java.util.BitSet;
-
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.spi.store.QueueIndex;
 
+import java.util.BitSet;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -15,9 +14,9 @@ final class Cuts {
     final NavigableMap<Long, Long> firstOffsets = new TreeMap<>();
 
     /** The numbers of the topics whose consumed messages were not examined. */
-final BitSet postponed = new BitSet();
+    final BitSet postponed = new BitSet();
 
-long messages;
+    long messages;
     long bytes;
 
     /** The log position of the newest selected message. */

@@ -1,7 +1,5 @@
 package io.waystation.broker.group.retention;
 
-import java.util.function.Function;
-
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.retention.Cutoffs.Cutoff;
 import io.waystation.broker.group.state.GroupState;
@@ -12,6 +10,7 @@ import io.waystation.spi.store.QueueIndex;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
@@ -44,11 +43,15 @@ final class QueueCutter {
     }
 
     /**
- * Returns a function like {@link #cutOwn} for a periodic check, which reads a bounded number of offsets. The topics beyond that number keep their consumed messages, and are the first at the next call.
- */
-Function<Cutoffs, Cuts> inTurns() { return new Turns(); }
+     * Returns a function like {@link #cutOwn} for a periodic check, which reads a bounded number of
+     * offsets. The topics beyond that number keep their consumed messages, and are the first at the
+     * next call.
+     */
+    Function<Cutoffs, Cuts> inTurns() {
+        return new Turns();
+    }
 
-/** Adds the messages of all other topics, including deleted ones, and returns {@code cuts}. */
+    /** Adds the messages of all other topics, including deleted ones, and returns {@code cuts}. */
     Cuts cutOthers(Cutoffs cutoffs, Cuts cuts) {
         UnreadScanner.Readers readers = unread.readers();
         IntStream.rangeClosed(1, state.lastTopicNumber())
@@ -107,29 +110,30 @@ Function<Cutoffs, Cuts> inTurns() { return new Turns(); }
         return head.position;
     }
 
+    private final class Turns implements Function<Cutoffs, Cuts> {
+        private int firstTopic;
 
-private final class Turns implements Function<Cutoffs, Cuts> {
-    private int firstTopic;
-
-    @Override
-    public Cuts apply(Cutoffs cutoffs) {
-        Cuts cuts = new Cuts();
-        UnreadScanner.Readers readers = unread.readers();
-        int first = firstTopic;
-        int end = state.lastTopicNumber() + 1;
-        for (int i = 0; i < end; i++) {
-            int topic = (first + i) % end;
-            Cutoff cutoff = cutoffs.byTopic().get(topic);
-            if (cutoff == null) { continue; }
-            if (readers.isStepFull()) {
-                cuts.postponed.set(topic);
-                cut(topic, Cutoff.before(cutoff.readOrNot()), readers, cuts);
-            } else {
-                cut(topic, cutoff, readers, cuts);
-                firstTopic = topic + 1;
+        @Override
+        public Cuts apply(Cutoffs cutoffs) {
+            Cuts cuts = new Cuts();
+            UnreadScanner.Readers readers = unread.readers();
+            int first = firstTopic;
+            int end = state.lastTopicNumber() + 1;
+            for (int i = 0; i < end; i++) {
+                int topic = (first + i) % end;
+                Cutoff cutoff = cutoffs.byTopic().get(topic);
+                if (cutoff == null) {
+                    continue;
+                }
+                if (readers.isStepFull()) {
+                    cuts.postponed.set(topic);
+                    cut(topic, Cutoff.before(cutoff.readOrNot()), readers, cuts);
+                } else {
+                    cut(topic, cutoff, readers, cuts);
+                    firstTopic = topic + 1;
+                }
             }
+            return cuts;
         }
-        return cuts;
     }
-}
 }

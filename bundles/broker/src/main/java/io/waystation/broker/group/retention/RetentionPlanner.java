@@ -1,7 +1,5 @@
 package io.waystation.broker.group.retention;
 
-import java.util.function.Function;
-
 import static io.waystation.broker.group.retention.RetentionLimits.NO_TRIM;
 
 import io.waystation.broker.group.format.ReclaimEntry;
@@ -16,6 +14,7 @@ import io.waystation.spi.store.GroupStore;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.function.Function;
 import java.util.function.LongFunction;
 
 /**
@@ -34,7 +33,8 @@ final class RetentionPlanner {
     private final GroupStore store;
     private final GroupSettings settings;
     private final TrimHolds holds;
-    private final Scanners scanners; private final Function<Cutoffs, Cuts> inTurns;
+    private final Scanners scanners;
+    private final Function<Cutoffs, Cuts> inTurns;
 
     /** How far a trim goes, what limits it, and whether the next one can go further at once. */
     private record Trim(long position, @Nullable String holder, boolean isUnfinished) {}
@@ -48,7 +48,8 @@ final class RetentionPlanner {
         this.store = parts.store();
         this.settings = settings;
         this.holds = holds;
-        this.scanners = scanners; inTurns = scanners.queues().inTurns();
+        this.scanners = scanners;
+        inTurns = scanners.queues().inTurns();
     }
 
     /**
@@ -100,7 +101,10 @@ final class RetentionPlanner {
         TrimHolds.Limit held = limit(Step.EXPIRE, wanted, isDiskPressure);
         Causes causes = causesUpTo.apply(held.position());
         Cutoffs cutoffs = causes.byRules().atLeast(forced.atMost(held.position()));
-        Cuts cuts = forced.end() == NO_TRIM ? inTurns.apply(cutoffs) : scanners.queues().cutOwn(cutoffs);
+        Cuts cuts =
+                forced.end() == NO_TRIM
+                        ? inTurns.apply(cutoffs)
+                        : scanners.queues().cutOwn(cutoffs);
 
         // Always scanned here: the feature level may have changed since the caller read it.
         long consumed =

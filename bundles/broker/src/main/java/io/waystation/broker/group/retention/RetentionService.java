@@ -57,14 +57,16 @@ public final class RetentionService implements GroupFeature {
     private final UnconfirmedLimits unconfirmed;
     private final RetentionPlanner planner;
     private final RetentionWriter writer;
-    private final PolicyCommands policies; private final KeptForUndelete keptForUndelete;
+    private final PolicyCommands policies;
+    private final KeptForUndelete keptForUndelete;
     private DiskRelief relief;
     private RetentionPlan.@Nullable Obstacle obstacle;
     private MessageAges ages;
     private long nextExpiryScanNs;
     private int ticks;
 
-    /** The search for messages that will soon expire, while it is unfinished. */ private UnreadScanner.@Nullable Survey expiring;
+    /** The search for messages that will soon expire, while it is unfinished. */
+    private UnreadScanner.@Nullable Survey expiring;
 
     /** Whether {@link #check} runs at the next tick instead of at its regular interval. */
     private boolean isUrgent;
@@ -112,7 +114,10 @@ public final class RetentionService implements GroupFeature {
         policies =
                 new PolicyCommands(
                         parts, settings, scanners, planner, writer, this::limits, dispatcher);
-        keptForUndelete = new KeptForUndelete(scanners.queues()); ages = new MessageAges(parts.view); relief = new DiskRelief(parts, clock); }
+        keptForUndelete = new KeptForUndelete(scanners.queues());
+        ages = new MessageAges(parts.view);
+        relief = new DiskRelief(parts, clock);
+    }
 
     public TrimHolds holds() {
         return holds;
@@ -166,7 +171,8 @@ public final class RetentionService implements GroupFeature {
 
     @Override
     public void stop(Refusal refusal) {
-        keptForUndelete.clear(); expiring = null;
+        keptForUndelete.clear();
+        expiring = null;
     }
 
     /** Runs {@link #check} on the master at its regular interval, or sooner if it is urgent. */
@@ -178,7 +184,10 @@ public final class RetentionService implements GroupFeature {
         if (ticks % TICKS_PER_CHECK == 0 || isUrgent) {
             dispatcher.run(this::check, refusal -> {});
         } else if (writer.hasUnfinishedTrim() || relief.isUrgent()) {
-            dispatcher.run(() -> enforce(limits()), refusal -> {}); } else if (expiring != null) { dispatcher.run(this::continueSurvey, refusal -> {}); }
+            dispatcher.run(() -> enforce(limits()), refusal -> {});
+        } else if (expiring != null) {
+            dispatcher.run(this::continueSurvey, refusal -> {});
+        }
     }
 
     /** Runs {@link #check}, and completes when its writes are committed. */
@@ -300,7 +309,12 @@ public final class RetentionService implements GroupFeature {
             obstacle = plan.obstacle();
         }
         writer.write(plan);
-        if (parts.view.deletions().all().isEmpty()) { keptForUndelete.clear(); } else { keptForUndelete.update(scanners.cutoffs().withoutUndelete(limits, settings.policies(), positionMax)); }
+        if (parts.view.deletions().all().isEmpty()) {
+            keptForUndelete.clear();
+        } else {
+            keptForUndelete.update(
+                    scanners.cutoffs().withoutUndelete(limits, settings.policies(), positionMax));
+        }
     }
 
     private void warn(RetentionLimits limits) {
@@ -316,9 +330,20 @@ public final class RetentionService implements GroupFeature {
                 unread.before(Cutoffs.before(needed)),
                 needed > store.trimmedPosition() ? holder() : null,
                 limits.rules().deletesUnreadForSpace());
-        if (expiring == null && clock.monotonicNs() - nextExpiryScanNs >= 0) { nextExpiryScanNs = clock.monotonicNs() + EXPIRY_SCAN_NS; expiring = unread.survey(cutoffs(limits.in(RetentionLimits.Mode.WARNING))); continueSurvey(); } }
+        if (expiring == null && clock.monotonicNs() - nextExpiryScanNs >= 0) {
+            nextExpiryScanNs = clock.monotonicNs() + EXPIRY_SCAN_NS;
+            expiring = unread.survey(cutoffs(limits.in(RetentionLimits.Mode.WARNING)));
+            continueSurvey();
+        }
+    }
 
-private void continueSurvey() { Unread result = expiring == null ? null : expiring.step(); if (result != null) { expiring = null; alarms.expiring(result); } }
+    private void continueSurvey() {
+        Unread result = expiring == null ? null : expiring.step();
+        if (result != null) {
+            expiring = null;
+            alarms.expiring(result);
+        }
+    }
 
     /**
      * Returns whether the disk needs no more than the consumed messages, so that unread ones do no
@@ -349,7 +374,9 @@ private void continueSurvey() { Unread result = expiring == null ? null : expiri
                 : obstacle.holder();
     }
 
-    private Cutoffs cutoffs(RetentionLimits limits) { return scanners.cutoffs().of(limits, settings.policies(), Long.MAX_VALUE); }
+    private Cutoffs cutoffs(RetentionLimits limits) {
+        return scanners.cutoffs().of(limits, settings.policies(), Long.MAX_VALUE);
+    }
 
     private boolean isPaused() {
         return clockGuard.isPaused() && hasAgeLimit();

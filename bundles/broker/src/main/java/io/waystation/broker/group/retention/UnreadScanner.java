@@ -1,9 +1,5 @@
 package io.waystation.broker.group.retention;
 
-import org.jspecify.annotations.Nullable;
-
-import java.util.Iterator;
-
 import io.waystation.broker.group.format.Names;
 import io.waystation.broker.group.format.Subscription;
 import io.waystation.broker.group.format.TopicSettings;
@@ -14,6 +10,7 @@ import io.waystation.spi.WaystationException;
 import io.waystation.spi.store.GroupStore;
 import io.waystation.spi.store.QueueIndex;
 
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,12 +18,12 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
@@ -46,8 +43,8 @@ final class UnreadScanner {
      */
     private static final String NO_GROUP = "";
 
-/** The number of consumer offsets after which a periodic task begins no further topic. */
-private static final int STEP_OFFSETS_MAX = 20_000;
+    /** The number of consumer offsets after which a periodic task begins no further topic. */
+    private static final int STEP_OFFSETS_MAX = 20_000;
 
     private final GroupState state;
     private final GroupStore store;
@@ -61,9 +58,11 @@ private static final int STEP_OFFSETS_MAX = 20_000;
             return Math.max(Collections.min(offsets.values()), index.minOffset());
         }
 
-        long endOf(Cutoffs cutoffs) { return index.offsetFrom(cutoffs.of(topic.number()).readOrNot()); }
+        long endOf(Cutoffs cutoffs) {
+            return index.offsetFrom(cutoffs.of(topic.number()).readOrNot());
+        }
 
-long messagesBetween(long offset, long end) {
+        long messagesBetween(long offset, long end) {
             long start = Math.max(offset, index.minOffset());
             return start >= end ? 0 : end - start - index.holesFrom(start) + index.holesFrom(end);
         }
@@ -74,10 +73,12 @@ long messagesBetween(long offset, long end) {
      */
     final class Readers {
         private final Map<Integer, Set<String>> groupsByTopic = new HashMap<>();
-private long offsets;
+        private long offsets;
 
-/** Returns whether the topics so far have as many offsets as a periodic task may read. */
-boolean isStepFull() { return offsets >= STEP_OFFSETS_MAX; }
+        /** Returns whether the topics so far have as many offsets as a periodic task may read. */
+        boolean isStepFull() {
+            return offsets >= STEP_OFFSETS_MAX;
+        }
 
         /** Returns the offset before which all readers have consumed a queue. */
         long firstUnread(TopicSettings topic, int id) {
@@ -108,38 +109,41 @@ boolean isStepFull() { return offsets >= STEP_OFFSETS_MAX; }
             if ((groups.isEmpty() && !needsNoGroup)
                     || StateLimits.isAtOffsetLimit(state)
                     || !state.readers().awaitedBy(topic).isEmpty()) {
-                groups.add(NO_GROUP); }
-offsets += (long) groups.size() * topic.queues();
-return groups; } }
-
-/** Counts the unread messages that cutoffs would delete, a few topics at a time. */
-final class Survey {
-    private final Cutoffs cutoffs;
-    private final Iterator<TopicSettings> topics;
-    private final Map<Subscription, Long> counts = new HashMap<>();
-    private long total;
-
-    private Survey(Cutoffs cutoffs) {
-        this.cutoffs = cutoffs;
-        topics = topicsCutBy(cutoffs).iterator();
-    }
-
-    /** Returns the result, or null if it needs another step. */
-    @Nullable Unread step() {
-        Readers readers = readers();
-        List<LaggingQueue> lagging = new ArrayList<>();
-        while (topics.hasNext() && !readers.isStepFull()) {
-            TopicSettings topic = state.topic(topics.next().number());
-            if (topic != null) {
-                addLagging(topic, queues.ids(topic), readers.of(topic), lagging);
+                groups.add(NO_GROUP);
             }
+            offsets += (long) groups.size() * topic.queues();
+            return groups;
         }
-        for (LaggingQueue queue : lagging) {
-            total += count(queue, each -> each.endOf(cutoffs), counts);
-        }
-        return topics.hasNext() ? null : unread(total, counts);
     }
-}
+
+    /** Counts the unread messages that cutoffs would delete, a few topics at a time. */
+    final class Survey {
+        private final Cutoffs cutoffs;
+        private final Iterator<TopicSettings> topics;
+        private final Map<Subscription, Long> counts = new HashMap<>();
+        private long total;
+
+        private Survey(Cutoffs cutoffs) {
+            this.cutoffs = cutoffs;
+            topics = topicsCutBy(cutoffs).iterator();
+        }
+
+        /** Returns the result, or null if it needs another step. */
+        @Nullable Unread step() {
+            Readers readers = readers();
+            List<LaggingQueue> lagging = new ArrayList<>();
+            while (topics.hasNext() && !readers.isStepFull()) {
+                TopicSettings topic = state.topic(topics.next().number());
+                if (topic != null) {
+                    addLagging(topic, queues.ids(topic), readers.of(topic), lagging);
+                }
+            }
+            for (LaggingQueue queue : lagging) {
+                total += count(queue, each -> each.endOf(cutoffs), counts);
+            }
+            return topics.hasNext() ? null : unread(total, counts);
+        }
+    }
 
     UnreadScanner(GroupState state, GroupStore store, Predicate<String> isTrackedByHold) {
         this.state = state;
@@ -191,10 +195,13 @@ final class Survey {
 
     /** Returns the unread messages that cutoffs would delete. */
     Unread before(Cutoffs cutoffs) {
-        return count(laggingQueues(cutoffs), queue -> queue.endOf(cutoffs)); }
+        return count(laggingQueues(cutoffs), queue -> queue.endOf(cutoffs));
+    }
 
-/** Begins to count what {@link #before} returns. */
-Survey survey(Cutoffs cutoffs) { return new Survey(cutoffs); }
+    /** Begins to count what {@link #before} returns. */
+    Survey survey(Cutoffs cutoffs) {
+        return new Survey(cutoffs);
+    }
 
     /**
      * Returns the unread messages beyond the read queues, and in topics without read permission.
@@ -222,10 +229,12 @@ Survey survey(Cutoffs cutoffs) { return new Survey(cutoffs); }
         Map<Subscription, Long> counts = new HashMap<>();
         for (LaggingQueue queue : lagging) {
             total += count(queue, endOffset, counts);
-        } return unread(total, counts); }
+        }
+        return unread(total, counts);
+    }
 
-private static Unread unread(long total, Map<Subscription, Long> counts) {
-List<Unread.Backlog> backlogs = new ArrayList<>();
+    private static Unread unread(long total, Map<Subscription, Long> counts) {
+        List<Unread.Backlog> backlogs = new ArrayList<>();
         counts.forEach(
                 (of, count) ->
                         backlogs.add(new Unread.Backlog(of.consumerGroup(), of.topic(), count)));
@@ -267,9 +276,15 @@ List<Unread.Backlog> backlogs = new ArrayList<>();
     }
 
     private List<LaggingQueue> laggingQueues(Cutoffs cutoffs) {
-        return laggingQueues(topicsCutBy(cutoffs), queues::ids); }
+        return laggingQueues(topicsCutBy(cutoffs), queues::ids);
+    }
 
-private List<TopicSettings> topicsCutBy(Cutoffs cutoffs) { long trimmed = store.trimmedPosition(); return state.topics().stream().filter(topic -> cutoffs.of(topic.number()).readOrNot() > trimmed).toList(); }
+    private List<TopicSettings> topicsCutBy(Cutoffs cutoffs) {
+        long trimmed = store.trimmedPosition();
+        return state.topics().stream()
+                .filter(topic -> cutoffs.of(topic.number()).readOrNot() > trimmed)
+                .toList();
+    }
 
     private List<LaggingQueue> laggingQueues(
             Collection<TopicSettings> topics, Function<TopicSettings, int[]> ids) {

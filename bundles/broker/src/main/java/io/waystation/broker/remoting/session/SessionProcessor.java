@@ -19,6 +19,9 @@ import java.util.List;
  * I/O threads.
  */
 public final class SessionProcessor {
+    /** A client ignores an empty list. */
+    private static final List<String> NO_MEMBER = List.of("(restarting pulls)");
+
     private final Sessions sessions;
 
     public SessionProcessor(Sessions sessions) {
@@ -43,7 +46,14 @@ public final class SessionProcessor {
 
     public void consumerIds(RemotingChannel channel, RemotingCommand request) {
         String group = ConsumerGroupHeader.decode(request).consumerGroup();
-        if (sessions.mayLackMembers(group)) {
+        LostPulls lost = sessions.lostPulls();
+        if (lost.releases(channel, request, group, sessions.member(channel, group))) {
+            channel.respond(
+                    request.response(ResponseCode.SUCCESS).withBody(NameList.consumers(NO_MEMBER)));
+            Sessions.requestRebalance(channel, group);
+            return;
+        }
+        if (sessions.mayLackMembers(group) && !lost.hasReleased(channel, group)) {
             throw new WireException(
                     ResponseCode.SYSTEM_ERROR,
                     "waiting for the members of group "

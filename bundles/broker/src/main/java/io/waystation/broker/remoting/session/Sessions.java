@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 /**
@@ -64,6 +65,7 @@ public final class Sessions {
     private final RedeliveryGuard redelivery;
     private final ReturningMembers returning = new ReturningMembers();
     private final LastSubscriptions departed = new LastSubscriptions();
+    private final LostPulls lostPulls;
     private final ZoneRule zones;
     private volatile ZoneRule.Inputs situation;
 
@@ -76,7 +78,9 @@ public final class Sessions {
             TopicCommands topicCommands,
             RedeliveryLog redeliveries,
             NodeClock clock,
-            ZoneRule zones) {
+            ZoneRule zones,
+            BooleanSupplier servesMovingAddress) {
+        lostPulls = new LostPulls(view, clock, servesMovingAddress);
         this.view = view;
         this.topicCommands = topicCommands;
         this.clock = clock;
@@ -104,6 +108,9 @@ public final class Sessions {
             ConsumerSession session = isRelayed ? consumers.get(consumer.groupName()) : null;
             Member known = session == null ? null : session.member(member.clientId());
             register(member.unlessConnected(known), consumer, heartbeat.withoutSubscriptions());
+            if (isRelayed) {
+                lostPulls.forget(consumer.groupName());
+            }
         }
         producers.heartbeat(member, heartbeat, isRelayed);
         watch(channel);
@@ -210,6 +217,7 @@ public final class Sessions {
                                                 .map(Member::clientId)
                                                 .collect(Collectors.toSet())));
         returning.elected(clock.monotonicNs(), known);
+        consumers.forEach((group, session) -> lostPulls.add(group, session, session.members()));
     }
 
     /**
@@ -240,7 +248,9 @@ public final class Sessions {
 
         consumers.forEach(
                 (group, session) -> {
+                    Member member = member(channel, group);
                     if (session.remove(channel)) {
+                        lostPulls.add(group, session, member == null ? List.of() : List.of(member));
                         changed(group);
                     }
                 });
@@ -326,6 +336,7 @@ public final class Sessions {
             long queue,
             long offset) {
         ConsumerSession session = consumers.get(group);
+        lostPulls.committed(channel, request, group);
         PendingReset reset = resets.find(group, queue);
         if (reset != null && session == null && ClientCompatibility.isPuller(request)) {
             // An explicit commit, such as the console's reset, supersedes an earlier reset.
@@ -361,13 +372,23 @@ public final class Sessions {
         if (session == null || (settings != null && !settings.notifiesChanges())) {
             return;
         }
-        for (Member member : session.members()) {
-            member.channel()
-                    .sendOneWay(
-                            RemotingCommand.request(RequestCode.NOTIFY_CONSUMER_IDS_CHANGED)
-                                    .asOneWay()
-                                    .add("consumerGroup", group));
-        }
+        session.members().forEach(member -> requestRebalance(member.channel(), group));
+    }
+
+    static void requestRebalance(RemotingChannel channel, String group) {
+        channel.sendOneWay(
+                RemotingCommand.request(RequestCode.NOTIFY_CONSUMER_IDS_CHANGED)
+                        .asOneWay()
+                        .add("consumerGroup", group));
+    }
+
+    LostPulls lostPulls() {
+        return lostPulls;
+    }
+
+    /** Continues with the consumers that have lost their pulls. Call it a few times a second. */
+    public void restartLostPulls() {
+        lostPulls.remind();
     }
 
     public ProducerSessions producerSessions() {

@@ -90,27 +90,38 @@ final class TopicRetentionTest extends RetentionFixture {
     }
 
     @Test
-void topicsWithManyOffsetsTakeTurnsAndAreAllWarnedOf() {
-    group.setPolicy("*", "age=40min untilConsumed=5min");
-    String[] topics = {"A", "B", "C"};
-    for (String name : topics) {
-        group.engine.topics().putTopic(new TopicSettings(name, 0, 1_024, 1_024, 6, 0, false), group.topicReply());
-        send(3, name);
-        for (int reader = 0; reader < 20; reader++) { consume("g" + reader, name, 0); }
+    void topicsWithManyOffsetsTakeTurnsAndAreAllWarnedOf() {
+        group.setPolicy("*", "age=40min untilConsumed=5min");
+        String[] topics = {"A", "B", "C"};
+        for (String name : topics) {
+            group.engine
+                    .topics()
+                    .putTopic(
+                            new TopicSettings(name, 0, 1_024, 1_024, 6, 0, false),
+                            group.topicReply());
+            send(3, name);
+            for (int reader = 0; reader < 20; reader++) {
+                consume("g" + reader, name, 0);
+            }
+        }
+        assertEquals(List.of(3, 3, 3), after(10, topics));
+        for (String name : topics) {
+            for (int reader = 0; reader < 20; reader++) {
+                consume("g" + reader, name, 2);
+            }
+        }
+        for (int turns = 1; turns <= topics.length; turns++) {
+            group.advanceMs(10_000);
+            assertEquals(turns, Stream.of(topics).filter(name -> remaining(name) == 1).count());
+        }
+        assertEquals(List.of(1, 1, 1), after(29, topics));
+        for (String name : topics) {
+            assertTrue(alarms("UNREAD_EXPIRING").contains("1 in topic " + name), name);
+        }
     }
-    assertEquals(List.of(3, 3, 3), after(10, topics));
-    for (String name : topics) {
-        for (int reader = 0; reader < 20; reader++) { consume("g" + reader, name, 2); }
-    }
-    for (int turns = 1; turns <= topics.length; turns++) {
-        group.advanceMs(10_000);
-        assertEquals(turns, Stream.of(topics).filter(name -> remaining(name) == 1).count());
-    }
-    assertEquals(List.of(1, 1, 1), after(29, topics));
-    for (String name : topics) { assertTrue(alarms("UNREAD_EXPIRING").contains("1 in topic " + name), name); }
-}
 
-@Test void aRemovedQueueFollowsThePolicy() {
+    @Test
+    void aRemovedQueueFollowsThePolicy() {
         group.setPolicy("T", "age=40min untilConsumed=5min");
         group.send("T", 3, "hidden");
         send(1, "T");

@@ -32,6 +32,7 @@ import picocli.CommandLine.Parameters;
             NodeCommand.Drain.class,
             NodeCommand.Undrain.class,
             RestartCommand.class,
+            SafeStopCommand.class,
             NodeCommand.Log.class,
             RejoinCommand.class,
             ResetCommand.class

@@ -21,6 +21,8 @@ record HaProxyFile(String bind, boolean proxyProtocol, long failureDetectionMs) 
             """
             global
                 log stdout format raw daemon notice
+                # After a reload, the old process checks no node, and would keep clients on a failed master.
+                hard-stop-after 1s
 
             defaults
                 mode tcp

@@ -116,17 +116,26 @@ public final class LayoutReader {
                             layout,
                             masters,
                             ClientCheck.placements(masters, topics.value()::at),
-                            balancedGroups())
+                            balancedGroups(reading))
                     .findings(view.state().configuration().failureDetectionMs());
         } catch (WaystationException noResponse) {
             return ClientCheck.UNKNOWN;
         }
     }
 
-    private Set<String> balancedGroups() {
+    /** Omits a group if its balancer would not find one of the replicas. */
+    private Set<String> balancedGroups(GroupReader.Reading reading) {
         return cluster.brokerGroups().routes().values().stream()
                 .filter(group -> group.publishedAddress() != null)
                 .map(BrokerData::brokerName)
+                .filter(
+                        group ->
+                                reading.replicas().getOrDefault(group, List.of()).stream()
+                                        .flatMap(replica -> replica.alarms().stream())
+                                        .noneMatch(
+                                                alarm ->
+                                                        alarm.kind()
+                                                                .equals("BALANCER_NOT_CHECKING")))
                 .collect(Collectors.toSet());
     }
 

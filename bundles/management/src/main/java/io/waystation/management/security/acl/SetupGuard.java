@@ -136,7 +136,7 @@ final class SetupGuard {
     }
 
     /**
-     * Returns the alarm for a failed set-up, or for keys that came too late to be applied.
+     * Returns the alarm for a failed set-up, or for a later value that was not applied.
      *
      * @param hasHadUsers whether the cluster has ever had a client user
      */
@@ -145,7 +145,10 @@ final class SetupGuard {
         if (!cause.isEmpty()) {
             return Optional.of(new ReplicaAlarm("SETUP_FAILED", "", 0, cause));
         }
-        return protection == Protection.ACCESS_CONTROL && !isClosed && !hasHadUsers
+        if (isClosed) {
+            return Optional.empty();
+        }
+        return protection == Protection.ACCESS_CONTROL && !hasHadUsers
                 ? Optional.of(
                         new ReplicaAlarm(
                                 "SETUP_KEYS_UNUSED",
@@ -153,6 +156,9 @@ final class SetupGuard {
                                 0,
                                 "client.accessKey was not applied, because the cluster already had"
                                         + " an account; access control is off"))
-                : Optional.empty();
+                : PendingSetup.read(home)
+                        .map(PendingSetup::failure)
+                        .filter(text -> !text.isEmpty())
+                        .map(text -> new ReplicaAlarm("SETUP_VALUE_UNUSED", "", 0, text));
     }
 }

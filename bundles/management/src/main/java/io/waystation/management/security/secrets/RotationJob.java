@@ -13,6 +13,8 @@ import io.waystation.spi.text.Text;
 import io.waystation.spi.transport.NodeTransport;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 
 /** Rotates the cluster secret, the secrets key, or both (docs/decisions/0100). */
@@ -38,13 +40,29 @@ record RotationJob(
         if (!input.keyId().isEmpty()) {
             rotateKey(nodes, input);
         }
-        return input.excluded().isEmpty()
-                ? Status.DONE
-                : Status.done(
-                        Text.of(
-                                "ROTATION_EXCLUDED",
-                                "These nodes were excluded, and need a new join token: {0}",
-                                String.join(", ", input.excluded())));
+        return result(input);
+    }
+
+    private static Status result(RotationInput input) {
+        List<Text> tasks = new ArrayList<>();
+        if (!input.excluded().isEmpty()) {
+            tasks.add(
+                    Text.of(
+                            "ROTATION_EXCLUDED",
+                            "These nodes were excluded, and need a new join token: {0}",
+                            String.join(", ", input.excluded())));
+        }
+        if (input.replacesClusterSecret()
+                && System.getenv().keySet().stream()
+                        .anyMatch(name -> name.startsWith("WAYSTATION_CLUSTER_SECRET"))) {
+            tasks.add(
+                    Text.of(
+                            "ROTATION_VARIABLE",
+                            "Give the containers the new secret, or one with a new volume cannot"
+                                + " rejoin. It is the line ''current'' in etc/cluster.secrets; see"
+                                + " ''The cluster secret'' in the manual"));
+        }
+        return tasks.isEmpty() ? Status.DONE : Status.done(Text.join(". ", tasks));
     }
 
     private void rotateKey(Participants nodes, RotationInput input) throws InterruptedException {

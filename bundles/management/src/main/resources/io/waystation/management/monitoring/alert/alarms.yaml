@@ -145,7 +145,7 @@
     title: 浮动地址不可用
     remedy: 请检查该地址及节点的网络权限。
   page: broker-groups/details?name={group}
-  manual: tasks/floating-address.md
+  manual: tasks/client-failover.md#floating-addresses
 
 - name: PUBLISHED_ADDRESS
   severity: error
@@ -159,7 +159,21 @@
     title: 负载均衡器不可用
     remedy: 请启动负载均衡器，或更正其配置或发布地址。
   page: broker-groups/details?name={group}
-  manual: tasks/load-balancer.md#when-the-balancer-fails
+  manual: tasks/client-failover.md#when-the-balancer-fails
+
+- name: BALANCER_NOT_CHECKING
+  severity: warning
+  scope: replica
+  condition: the group's load balancer has not checked this replica for 40 s, so it would not find it as the master
+  en:
+    title: Replica missing from the load balancer
+    remedy: Add the node to the load balancer. For HAProxy, generate its file again and reload it.
+  zh:
+    title: 负载均衡器中缺少该副本
+    remedy: 请将该节点加入负载均衡器。如果使用 HAProxy，请重新生成其配置文件并重新加载。
+  page: broker-groups/details?name={group}
+  command: waystation cluster load-balancer --haproxy
+  manual: tasks/client-failover.md#when-the-cluster-changes
 
 # Replicas and voters
 - name: REPLICA_STOPPED
@@ -513,7 +527,7 @@
 - name: DISK_FULL
   severity: critical
   scope: replica
-  condition: a replica's disk has reached the reserve, or a [large holder](../tasks/storage.md#alarms) is refused
+  condition: a replica's disk has reached the reserve, or a [large holder](../tasks/retention.md#alarms) is refused
   en:
     title: Disk full
     message: Replica {of} has no disk space for new messages
@@ -539,7 +553,7 @@
     message: 节点 {of} 的磁盘已使用 {value}%
     remedy: 请缩短保留时间或扩容。
   page: broker-groups/storage
-  manual: tasks/storage.md
+  manual: tasks/retention.md#storage-use
   ownKind: true
 
 - name: DISK_PRESSURE
@@ -571,7 +585,7 @@
     message: 未消费的消息即将占满副本 {of} 的磁盘
     remedy: 请消费或清除最大的堆积。
   page: broker-groups/storage
-  manual: tasks/storage.md#alarms
+  manual: tasks/retention.md#alarms
   ownKind: true
 
 - name: FILE_DAMAGED
@@ -601,7 +615,7 @@
     message: 主题 {subject} 在 {of} 上已达到存储配额
     remedy: 请消费或清除该主题，或提高其配额。
   page: topics/details?name={subject}
-  manual: tasks/storage.md#alarms
+  manual: tasks/retention.md#alarms
   ownKind: true
 
 - name: TOPIC_QUOTA_NEAR
@@ -618,7 +632,7 @@
     message: 主题 {subject} 在 {of} 上已使用存储配额的 {value} %
     remedy: 请消费或清除该主题，或提高其配额。
   page: topics/details?name={subject}
-  manual: tasks/storage.md#alarms
+  manual: tasks/retention.md#alarms
   ownKind: true
 
 - name: UNREAD_DELETED
@@ -1512,6 +1526,32 @@
   page: secrets
   command: waystation secrets rotate-cluster-secret
   manual: tasks/secrets.md#interruptions
+
+- name: CLUSTER_SECRET_OUTDATED
+  severity: warning
+  scope: node
+  condition: the container's variable or mounted secret has a cluster secret that was rotated, so the node could not rejoin with a new volume
+  en:
+    title: Container has an outdated cluster secret
+    remedy: Give the container the current cluster secret, which is in etc/cluster.secrets.
+  zh:
+    title: 容器的集群密钥已过期
+    remedy: 请将当前的集群密钥（位于 etc/cluster.secrets）提供给容器。
+  page: secrets
+  manual: tasks/secrets.md#the-cluster-secret
+
+- name: SETUP_VALUE_UNUSED
+  severity: warning
+  scope: node
+  condition: a container's changed variable could not be applied to the running cluster, for the reason that the alarm gives
+  en:
+    title: Changed variable not applied
+    remedy: Correct the variable, or make the same change in the console. Then restart the node.
+  zh:
+    title: 变量的更改未生效
+    remedy: 请更正该变量，或在控制台中进行相同的更改，然后重启节点。
+  page: nodes
+  manual: tasks/containers.md#variables
 
 - name: SECRETS_DISCARDED
   severity: warning

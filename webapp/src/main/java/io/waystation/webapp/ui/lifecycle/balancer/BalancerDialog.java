@@ -63,7 +63,7 @@ public final class BalancerDialog {
                 .with(
                         new Div(
                                 new Span(view.getTranslation("balancer.help") + " "),
-                                new HelpLink("tasks/load-balancer.md")),
+                                new HelpLink("tasks/client-failover.md#load-balancers")),
                         options,
                         result)
                 .show("button.close");

@@ -9,6 +9,7 @@ import io.waystation.launcher.home.Installation;
 import io.waystation.launcher.home.NodeLock;
 import io.waystation.launcher.node.Node;
 import io.waystation.launcher.node.NodeState;
+import io.waystation.launcher.node.SettingsGuard;
 import io.waystation.launcherapi.PendingSetup;
 import io.waystation.launcherapi.PendingSetup.Protection;
 import io.waystation.spi.file.DurableFiles;
@@ -192,6 +193,7 @@ public final class EnvironmentSetup {
         if (!changes.isEmpty()) {
             try {
                 new SettingsEditor(home, Map.of()).applyWithoutFallback(changes);
+                SettingsGuard.confirm(home, deliberate(changes, previous));
             } catch (IllegalArgumentException e) {
                 throw new ConfigurationException(List.of(Text.of(e)));
             }
@@ -205,6 +207,27 @@ public final class EnvironmentSetup {
                     PosixFilePermissions.asFileAttribute(
                             PosixFilePermissions.fromString("rw-------")));
         }
+    }
+
+    /**
+     * Returns the changes that need no confirmation. A variable that is merely missing may have
+     * been forgotten, unless its file is gone too, as after the rollback of a chart.
+     */
+    private static Map<String, String> deliberate(
+            Map<String, String> changes, Map<String, String> previous) {
+        Map<String, String> deliberate = new TreeMap<>(changes);
+        deliberate
+                .entrySet()
+                .removeIf(
+                        change ->
+                                change.getValue().isEmpty()
+                                        && !isMissingFile(
+                                                previous.getOrDefault(change.getKey(), "")));
+        return deliberate;
+    }
+
+    private static boolean isMissingFile(String value) {
+        return value.startsWith("/") && Files.notExists(Path.of(value));
     }
 
     private static Map<String, String> changes(

@@ -11,8 +11,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The answers that configure the whole cluster. They apply once, with the first account, so that no
- * later start undoes an operator's change. Applying them is idempotent.
+ * The answers that configure the whole cluster. They apply with the first account, and later only
+ * if their variables {@linkplain ChangedValues change}, so that no start undoes an operator's
+ * change. Applying them is idempotent.
  *
  * @param answers all answers of the set-up, by key
  */
@@ -48,21 +49,28 @@ record InitialValues(Map<String, String> answers) {
             requireKeys(administrator);
         }
         if (answers.containsKey(TRUSTED_PROXIES)) {
-            JsonNode unused =
-                    administrator.post(
-                            "/settings", Map.of("TRUSTED_PROXIES", value(TRUSTED_PROXIES)));
+            trustProxies(administrator);
         }
+        configure(administrator);
+    }
+
+    void trustProxies(ApiClient administrator) {
+        JsonNode unused =
+                administrator.post("/settings", Map.of("TRUSTED_PROXIES", value(TRUSTED_PROXIES)));
+    }
+
+    /** Applies the values that an operator may change. An empty one restores the default. */
+    void configure(ApiClient operator) {
         Map<String, String> changes = new TreeMap<>();
         if (answers.containsKey(FAILURE_DETECTION)) {
             changes.put(FAILURE_DETECTION, value(FAILURE_DETECTION));
         }
         if (answers.containsKey(PUBLISHED_ADDRESS)) {
             changes.put(
-                    "group." + onlyGroup(administrator) + ".publishedAddress",
-                    value(PUBLISHED_ADDRESS));
+                    "group." + onlyGroup(operator) + ".publishedAddress", value(PUBLISHED_ADDRESS));
         }
         if (!changes.isEmpty()) {
-            configure(administrator, changes);
+            configure(operator, changes);
         }
     }
 

@@ -75,6 +75,10 @@ final class UnattendedSetup {
         Logging.mute();
         setUpNode(answers);
         applyInitialValues(answers);
+        // Only a container always gives all its values. Elsewhere, a missing key is no change.
+        if (Files.exists(home.pendingSetup())) {
+            persist(new ChangedValues(home, answers.values(), timeout)::apply);
+        }
     }
 
     private void setUpNode(SetupAnswers answers) throws IOException {

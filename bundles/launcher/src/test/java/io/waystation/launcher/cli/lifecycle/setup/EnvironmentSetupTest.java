@@ -9,6 +9,7 @@ import io.waystation.launcher.config.SettingsEditor;
 import io.waystation.launcher.config.SettingsFile;
 import io.waystation.launcher.home.ConfigurationException;
 import io.waystation.launcher.home.Home;
+import io.waystation.launcher.node.SettingsGuard;
 import io.waystation.launcherapi.PendingSetup.Protection;
 
 import org.junit.jupiter.api.Test;
@@ -55,6 +56,30 @@ final class EnvironmentSetupTest {
         }
 
         assertEquals(expected, EnvironmentSetup.apply(home, environment).protection());
+    }
+
+    @Test
+    void aRollbackStartsButAForgottenVariableWeakensNothing() throws IOException {
+        Files.createDirectories(home.data());
+        Files.writeString(home.data().resolve("cluster.properties"), "stage=MEMBER\n");
+        Path trust = Files.createFile(home.root().resolve("ca.pem"));
+        String nodes = "CLUSTER_NODES=node-1@127.0.0.1:1";
+        String[] strict = {nodes, "TLS_MODE=enforcing", "TLS_TRUST=" + trust};
+        assertEquals("enforcing " + trust, runningTls(strict));
+        assertEquals("enforcing " + trust, runningTls(nodes));
+
+        assertEquals("enforcing " + trust, runningTls(strict));
+        Files.delete(trust);
+        assertEquals("permissive ", runningTls(nodes, "TLS_MODE=permissive"));
+    }
+
+    private String runningTls(String... variables) throws IOException {
+        start(variables);
+        SettingsGuard guard = SettingsGuard.admit(new SettingsEditor(home, Map.of()));
+        guard.recordStart();
+        return guard.running().texts().get("tls.mode")
+                + " "
+                + guard.running().texts().get("tls.trust");
     }
 
     @Test

@@ -1,0 +1,132 @@
+package io.waystation.management.cluster.stop;
+
+import io.waystation.management.cluster.RestartCoordinator;
+import io.waystation.management.cluster.stop.StopTurns.Intent;
+import io.waystation.management.core.connect.BrokerGroup;
+import io.waystation.management.core.connect.GroupReader;
+import io.waystation.management.core.connect.Replica;
+import io.waystation.management.core.feature.LocalNode;
+import io.waystation.management.core.rpc.NodeCall;
+import io.waystation.management.core.rpc.NodeCalls;
+import io.waystation.spi.topology.ClusterTopology;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+
+/**
+ * Decides when this node may stop: when no other node is down, catching up or stopping.
+ * Thread-safe.
+ */
+public final class StopGuard {
+    private static final NodeCall<String, Intent> INTENT =
+            new NodeCall<>("node.stopIntent", String.class, Intent.class, Duration.ofSeconds(2))
+                    .readOnly();
+
+    /** The only release whose Helm chart stops a node without asking it. */
+    private static final String UNGUARDED_RELEASE = "1.1.";
+
+    private final LocalNode self;
+    private final GroupReader reader;
+    private final NodeCalls calls;
+    private final RestartCoordinator restarts;
+    private final ClusterTopology topology;
+    private final StopTurns turns = new StopTurns(System::nanoTime);
+
+    /**
+     * The response to a request to stop.
+     *
+     * @param waitingFor the nodes that are down, catching up or stopping
+     */
+    public record Permit(boolean granted, List<String> waitingFor) {}
+
+    /** Creates the guard, and lets the other nodes ask it. */
+    public StopGuard(
+            LocalNode self,
+            GroupReader reader,
+            NodeCalls calls,
+            RestartCoordinator restarts,
+            ClusterTopology topology,
+            BooleanSupplier isStopping) {
+        this.self = self;
+        this.reader = reader;
+        this.calls = calls;
+        this.restarts = restarts;
+        this.topology = topology;
+        calls.serve(INTENT, _ -> isStopping.getAsBoolean() ? Intent.STOPPING : turns.intent());
+    }
+
+    /** Asks once whether this node may stop now. Blocks for a few seconds at most. */
+    Permit request() {
+        return switch (turns.request(
+                () ->
+                        calls.callAll(others().toList(), INTENT, "")
+                                .map((_, intent) -> intent, (_, _) -> Intent.NONE),
+                this::isNeeded)) {
+            case GRANTED -> new Permit(true, List.of());
+            case SETTLING -> new Permit(false, List.of());
+            case NEEDED -> new Permit(false, absent(reader.read().groups()).toList());
+            case TAKEN ->
+                    new Permit(
+                            false,
+                            calls
+                                    .callAll(others().toList(), INTENT, "")
+                                    .responses()
+                                    .entrySet()
+                                    .stream()
+                                    .filter(node -> node.getValue() == Intent.STOPPING)
+                                    .map(node -> node.getKey())
+                                    .toList());
+        };
+    }
+
+    /** A node that neither reaches a controller leader nor serves a group is of no use. */
+    private boolean isNeeded() {
+        GroupReader.Reading reading = reader.read();
+        boolean serves =
+                reading.groups().stream()
+                        .filter(group -> !group.master().isEmpty())
+                        .flatMap(group -> group.replicas().stream())
+                        .anyMatch(
+                                replica -> replica.node().equals(self.id()) && isPresent(replica));
+        return (reading.view() != null || serves) && absent(reading.groups()).findAny().isPresent();
+    }
+
+    /**
+     * Returns whether an update would now stop a node of 1.1.0 that the cluster needs. Such a node
+     * cannot object, so the updated ones must hold the update. Does not block.
+     */
+    public boolean holdsUpdate(List<BrokerGroup> groups) {
+        List<String> absent = absent(groups).toList();
+        return !absent.isEmpty()
+                && topology.current().nodes().values().stream()
+                        .anyMatch(
+                                node ->
+                                        node.version().startsWith(UNGUARDED_RELEASE)
+                                                && !node.id().value().equals(self.id())
+                                                && !absent.contains(node.id().value()));
+    }
+
+    private Stream<String> absent(List<BrokerGroup> groups) {
+        return others().filter(
+                        node ->
+                                !restarts.isConnected(node)
+                                        || restarts.stopsInSeconds(node) > 0
+                                        || groups.stream()
+                                                .flatMap(group -> group.replicas().stream())
+                                                .anyMatch(
+                                                        replica ->
+                                                                replica.node().equals(node)
+                                                                        && !isPresent(replica)));
+    }
+
+    private static boolean isPresent(Replica replica) {
+        return replica.state() == Replica.State.MASTER
+                || (replica.state() == Replica.State.SLAVE && replica.inSync());
+    }
+
+    private Stream<String> others() {
+        return self.nodeIds().stream().filter(node -> !node.equals(self.id())).sorted();
+    }
+}
