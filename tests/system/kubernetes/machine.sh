@@ -176,6 +176,7 @@ start_kubernetes
 start_dns
 create_volumes
 kubectl label namespace default pod-security.kubernetes.io/enforce=restricted
-kubectl wait --for create --for condition=Ready node/machine --timeout 5m
+kubectl wait --for create node/machine --timeout 5m
+kubectl wait --for condition=Ready node/machine --timeout 5m
 echo ready >&3
 cat
