@@ -150,7 +150,7 @@ stage_tree() {
   "$sources/manual.sh" "$project" "$tree/docs"
   cp -r "$project/appliance-config/monitoring" "$tree/docs"
   cp -r "$project/appliance-config/helm" "$tree/docs"
-  sed -i "s/^\(version\|appVersion\): .*/\1: $version/" "$tree/docs/helm/waystation/Chart.yaml"
+  sed -i "s/^\(version\|appVersion\): .*/\1: ${version//[~+]/-}/" "$tree/docs/helm/waystation/Chart.yaml"
   echo "$version" > "$tree/VERSION"
 }
 

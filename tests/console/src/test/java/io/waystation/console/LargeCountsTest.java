@@ -35,7 +35,7 @@ import java.util.stream.Stream;
 @EnabledIfSystemProperty(
         named = "large.messages",
         matches = "\\d+",
-        disabledReason = "A measurement of many minutes: see tests/README.md")
+        disabledReason = "A measurement of many minutes: see tests/modules.md")
 final class LargeCountsTest {
     private static final int MESSAGES = Integer.getInteger("large.messages", 0);
     private static final long LIMIT_MS = Long.getLong("large.boundMs", 300);

@@ -64,7 +64,7 @@ final class Catalog {
             throw new RunnerException(
                     "This build has no suite, module or test class '"
                             + name
-                            + "'; tests/README.md lists the suites.");
+                            + "'; tests/suites.md lists the suites.");
         }
         return units;
     }

@@ -16,7 +16,7 @@ import java.util.concurrent.Future;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/** Runs generated failure scenarios. The options are described in tests/README.md. */
+/** Runs generated failure scenarios. The options are described in tests/modules.md. */
 class RandomAccidentsTest {
     private static final int EPISODES = Integer.getInteger("accidents.episodes", 1);
 

@@ -29,7 +29,7 @@ final class NodeClientTest {
 
     @BeforeAll
     static void requireTheClient() {
-        String problem = "rocketmq-client-nodejs is missing; see tests/README.md";
+        String problem = "rocketmq-client-nodejs is missing; see tests/modules.md";
         boolean isInstalled = Files.isDirectory(MODULES.resolve("rocketmq-client-nodejs"));
         assertTrue(isInstalled || !Boolean.parseBoolean(System.getenv("CI")), problem);
         Assumptions.assumeTrue(isInstalled, problem);

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Checks that every long-running test belongs to a suite that {@code tests/README.md} lists. */
+/** Checks that every long-running test belongs to a suite that {@code tests/suites.md} lists. */
 final class SuiteTagsTest {
     private static final String FULL = "@Tag(\"full\")";
     private static final Pattern SUITE = Pattern.compile("`([\\w-]+)`[, ]");
@@ -33,7 +33,7 @@ final class SuiteTagsTest {
     }
 
     private static String suites() throws IOException {
-        return Files.readAllLines(Locations.root().resolve("tests/README.md")).stream()
+        return Files.readAllLines(Locations.root().resolve("tests/suites.md")).stream()
                 .dropWhile(line -> !line.equals("## Suites"))
                 .takeWhile(line -> !line.isEmpty())
                 .filter(line -> line.startsWith("| `"))
