@@ -21,6 +21,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 
 /**
  * The resources that a client's producers and consumers share: threads, connections, routes and
@@ -236,13 +237,13 @@ final class ClientCore implements AutoCloseable {
 
     @Override
     public void close() {
-        for (AutoCloseable resource : resources) {
-            try {
-                resource.close();
-            } catch (Exception e) {
-                LOG.error("{} could not be closed", resource, e);
-            }
-        }
+        // Listeners may still send, so they finish before the producers flush.
+        closeAll(
+                resource ->
+                        !(resource instanceof Producer
+                                || resource instanceof TransactionalProducer));
+        closeAll(resource -> resource instanceof TransactionalProducer);
+        closeAll(resource -> true);
         tracer.close();
         closed = true;
         timer.shutdownNow();
@@ -257,5 +258,17 @@ final class ClientCore implements AutoCloseable {
             Thread.currentThread().interrupt();
         }
         io.close();
+    }
+
+    private void closeAll(Predicate<AutoCloseable> selected) {
+        for (AutoCloseable resource : resources) {
+            try {
+                if (selected.test(resource)) {
+                    resource.close();
+                }
+            } catch (Exception e) {
+                LOG.error("{} could not be closed", resource, e);
+            }
+        }
     }
 }

@@ -16,7 +16,8 @@ import java.util.function.Function;
 
 /**
  * A member of a consumer group. It passes the messages of its assigned queues to a listener until
- * it is closed, and can share a group with RocketMQ clients. Thread-safe.
+ * it is closed, and keeps the JVM running until then. It can share a group with RocketMQ clients.
+ * Thread-safe.
  */
 public final class Consumer implements AutoCloseable {
 
@@ -52,6 +53,8 @@ public final class Consumer implements AutoCloseable {
         coordinator =
                 ClientCore.threadFactory("waystation-keeper-" + options.group())
                         .newThread(queues::runCoordinator);
+        // The only thread that keeps the JVM running after main has returned.
+        coordinator.setDaemon(false);
         coordinator.start();
     }
 

@@ -110,7 +110,10 @@ public final class Waystation implements AutoCloseable {
         return new Admin(core);
     }
 
-    /** Closes this client's producers and consumers, then its connections and threads. */
+    /**
+     * Closes this client. Running listeners finish first, and may still send. The producers then
+     * flush, and the connections and threads end.
+     */
     @Override
     public void close() {
         core.close();

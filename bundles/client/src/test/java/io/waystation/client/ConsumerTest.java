@@ -32,6 +32,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.zip.Deflater;
 
@@ -64,6 +65,63 @@ class ConsumerTest {
             FakeCluster.await("all consumed", () -> bodies.size() == 1_000);
             awaitCommit(cluster, 1_000);
         }
+    }
+
+    @Test
+    void aRunningListenerCanStillSendWhileTheClientCloses() throws Exception {
+        try (FakeCluster cluster = new FakeCluster(1)) {
+            put(cluster, 1);
+            Waystation client = cluster.client();
+            // With many producers, an arbitrary order would close one of them first.
+            List<Producer> producers =
+                    IntStream.range(0, 20)
+                            .mapToObj(i -> client.producer(ProducerOptions.group("p" + i)))
+                            .collect(Collectors.toList());
+            CountDownLatch isRunning = new CountDownLatch(1);
+            CountDownLatch mayContinue = new CountDownLatch(1);
+            AtomicInteger forwarded = new AtomicInteger();
+            client.consumer(
+                    FakeCluster.consumer(GROUP).maxAttempts(1),
+                    message -> {
+                        isRunning.countDown();
+                        mayContinue.await();
+                        for (Producer producer : producers) {
+                            producer.send(Message.of(FakeCluster.TOPIC, "forwarded"));
+                            forwarded.incrementAndGet();
+                        }
+                    });
+            isRunning.await();
+
+            Thread closing = new Thread(client::close);
+            closing.start();
+            FakeCluster.await(
+                    "the wait for the listener",
+                    () ->
+                            Arrays.stream(closing.getStackTrace())
+                                    .anyMatch(
+                                            frame ->
+                                                    frame.getMethodName()
+                                                            .equals("awaitTermination")));
+            mayContinue.countDown();
+            closing.join();
+            assertEquals(producers.size(), forwarded.get());
+        }
+    }
+
+    @Test
+    void aConsumerKeepsTheJvmRunningUntilItIsClosed() {
+        try (FakeCluster cluster = new FakeCluster(1)) {
+            Consumer consumer =
+                    cluster.client().consumer(FakeCluster.consumer("lasting"), message -> {});
+            assertTrue(hasUserThread("lasting"));
+            consumer.close();
+            FakeCluster.await("the end of its threads", () -> !hasUserThread("lasting"));
+        }
+    }
+
+    private static boolean hasUserThread(String group) {
+        return Thread.getAllStackTraces().keySet().stream()
+                .anyMatch(thread -> !thread.isDaemon() && thread.getName().contains(group));
     }
 
     @Test
