@@ -6,7 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import io.waystation.http.HttpProtocol;
+import io.waystation.simulation.embedded.NodeApi;
 import io.waystation.simulation.gateway.Gateways;
+import io.waystation.spi.GroupName;
+import io.waystation.spi.access.ClientPort;
 import io.waystation.spi.route.TopicRoute;
 
 import org.junit.jupiter.api.AfterAll;
@@ -282,13 +285,40 @@ final class HttpQueueTest {
             survivor.post("/topics/t/messages", "m");
             assertEquals("UP", survivor.get("/health").path("status").asText());
 
-            nodes.kill((master + 2) % 3);
-            nodes.kill(master);
+            // Two nodes must run, because one without a majority closes its port after 10 s.
+            NodeApi api = nodes.node(master).api();
+            api.post(
+                    "/configuration",
+                    Map.of(
+                            "changes",
+                            Map.of("group.g1.minInSync", "1"),
+                            "seen",
+                            api.get("/configuration").path("revision").asLong()));
+            api.post(
+                    "/broker-groups/g1/remove-replica",
+                    Map.of("node", nodes.id("n" + (master + 2) % 3)));
+            int slave = (master + 1) % 3;
+            nodes.kill(slave);
             nodes.await(
-                    "the health check", () -> survivor.call("GET", "/health", "").status() == 503);
+                    "the master alone",
+                    () -> api.get("/broker-groups/g1").path("inSync").size() == 1);
+            nodes.kill(master);
+            nodes.start(slave);
+            nodes.awaitState(slave, ClientPort.State.LISTENING);
+            nodes.await(
+                    "the slave's route",
+                    () ->
+                            nodes.routes().replicas(new GroupName("g1")).stream()
+                                    .map(route -> route.node().value())
+                                    .toList()
+                                    .equals(List.of(nodes.id("n" + slave))));
+
+            HttpCaller restarted = new HttpCaller(nodes.port(slave));
+            assertEquals(503, restarted.call("GET", "/health", "").status());
             assertEquals(
                     "[\"g1\"]",
-                    survivor.get("/topics/t/groups/g/backlog")
+                    restarted
+                            .get("/topics/t/groups/g/backlog")
                             .path("unknownBrokerGroups")
                             .toString());
         }

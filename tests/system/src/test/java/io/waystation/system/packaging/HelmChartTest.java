@@ -66,13 +66,13 @@ final class HelmChartTest {
                 "NO_PERMISSION",
                 cluster.run(
                         "JAVA_HOME=$1 \"$2/bin/waystation\" send orders x --nameserver mq$3:9876"
-                            + " --tls --ca ca.pem || true",
+                                + " --tls --ca ca.pem --timeout 60 || true",
                         System.getProperty("java.home"),
                         Locations.installation(),
                         DOMAIN));
         String scrape =
                 "curl --silent --cacert ca.pem https://mq-console$1:8180/metrics --header"
-                    + " \"Authorization: Bearer $2\"";
+                        + " \"Authorization: Bearer $2\"";
         assertContains(
                 "waystation_cluster_nodes 3",
                 cluster.run(
@@ -80,7 +80,7 @@ final class HelmChartTest {
                         DOMAIN,
                         cluster.run(
                                 "kubectl get secret mq --output 'jsonpath={.data.metrics-token}' |"
-                                    + " base64 --decode")));
+                                        + " base64 --decode")));
         assertContains("Send a valid API token", cluster.run(scrape, DOMAIN, "wrong"));
         assertContains(":2A9F ", cluster.run("cat /proc/$(pgrep --newest haproxy)/net/tcp6"));
     }
@@ -90,7 +90,7 @@ final class HelmChartTest {
     void aChangeThatCannotWorkIsRefused() throws Exception {
         cluster.run(
                 "kubectl create secret generic other --from-literal"
-                    + " cluster-secret=0123456789abcdef");
+                        + " cluster-secret=0123456789abcdef");
         for (Map.Entry<String, String> value :
                 Map.of(
                                 "accessKey",
@@ -130,7 +130,7 @@ final class HelmChartTest {
         // HAProxy's default is to give its servers up after 30 s.
         cluster.run(
                 "trap 'pkill -CONT dnsmasq' EXIT; pkill -STOP dnsmasq; for _ in $(seq 15); do sleep"
-                    + " 3; "
+                        + " 3; "
                         + MASTER_CHECK
                         + "; done",
                 address);
@@ -164,11 +164,11 @@ final class HelmChartTest {
                 "mq-master" + DOMAIN);
         cluster.run(
                 "kubectl exec mq-0 -- waystation config show | grep 'cluster.failureDetectionMs"
-                    + " .*\\(3000\\|3s\\)'");
+                        + " .*\\(3000\\|3s\\)'");
         upgrade("tls.verifyNodes=true");
         cluster.run(
                 "openssl s_client -connect mq-master$1:10911 -CAfile company.pem"
-                    + " -verify_return_error < /dev/null",
+                        + " -verify_return_error < /dev/null",
                 DOMAIN);
         awaitCheck("With a load balancer");
     }
@@ -184,10 +184,10 @@ final class HelmChartTest {
         cluster.await(
                 "the end of the alarm",
                 "kubectl exec mq-0 -- waystation cluster check > check; grep -q 'load balancer'"
-                    + " check && ! grep 'could not rejoin' check");
+                        + " check && ! grep 'could not rejoin' check");
         cluster.run(
                 "kubectl delete persistentvolumeclaim home-mq-1 --wait=false; kubectl delete pod"
-                    + " mq-1");
+                        + " mq-1");
         cluster.await("the new replica", "kubectl exec mq-1 -- waystation health");
         cluster.awaitRollout();
         load.awaitMore();
@@ -225,7 +225,7 @@ final class HelmChartTest {
     void anUninstallationStopsAllNodes() throws Exception {
         cluster.run(
                 "helm uninstall mq; kubectl wait --for delete pod/mq-0 pod/mq-1 pod/mq-2 --timeout"
-                    + " 4m");
+                        + " 4m");
     }
 
     private static void upgrade(String values) throws Exception {

@@ -45,7 +45,7 @@ record DuplicateData(Deployment nodes, String name) {
                 WINDOW.toSeconds(),
                 api.get("/topics/" + topic()).required("duplicateWindowSeconds").asLong());
         try (Waystation client = nodes.connect()) {
-            for (String body : List.of("second", "repeated")) {
+            for (String body : List.of("second", "second")) {
                 sendToTopic(client, NEW_KEY, body);
                 sendToQueue(NEW_KEY, body);
             }
