@@ -242,7 +242,8 @@ final class PopRanges {
     }
 
     void forgetAttemptIfSettled(QueueKey key) {
-        if (attemptIds.containsKey(key)) {
+        // A new group's start is applied before the delivery that the same request has written.
+        if (attemptIds.containsKey(key) && !overlay.hasUnappliedPop(key)) {
             PopQueue queue = state.pops().find(key);
             if (queue == null || queue.deliveries().isEmpty()) {
                 attemptIds.remove(key);

@@ -26,6 +26,7 @@ public final class PopProbe extends PopCommand {
 
     Runnable deferred = () -> {};
     boolean isCancelled;
+    String attemptId = "";
     @Nullable PopHolder holder;
     IntPredicate tags = hash -> true;
 
@@ -70,6 +71,11 @@ public final class PopProbe extends PopCommand {
     @Override
     protected @Nullable PopHolder holder() {
         return holder;
+    }
+
+    @Override
+    protected String attemptId() {
+        return attemptId;
     }
 
     @Override

@@ -18,6 +18,30 @@ import java.util.List;
 /** Tests which messages POP consumers receive, and when. */
 final class PopTest extends PopFixture {
     @Test
+    void aNewGroupCanRepeatTheOrderedRequestThatRecordedItsStart() {
+        sendToOneQueue("a");
+        PopCommand.Parameters fromLast =
+                new PopCommand.Parameters(
+                        "g",
+                        "T",
+                        "%RETRY%g_T",
+                        PopCommand.ANY_QUEUE,
+                        1,
+                        1 << 24,
+                        INVISIBLE_MS,
+                        false,
+                        true,
+                        0);
+        for (int i = 0; i < 2; i++) {
+            PopProbe probe = new PopProbe(fromLast, group.events);
+            probe.attemptId = "first";
+            group.engine.pops().pop(probe);
+            group.advanceMs(LINGER_MS);
+            assertEquals(List.of("a"), probe.bodies, "request " + i);
+        }
+    }
+
+    @Test
     void deliversEachMessageToOneConsumer() {
         sendToOneQueue("a", "b", "c");
         PopProbe first = pop(2);
