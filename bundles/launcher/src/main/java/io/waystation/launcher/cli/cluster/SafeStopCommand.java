@@ -3,6 +3,7 @@ package io.waystation.launcher.cli.cluster;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import io.waystation.apiclient.ApiClient;
+import io.waystation.apiclient.ApiException;
 import io.waystation.launcher.cli.ConsoleCommand;
 import io.waystation.launcher.node.HostNames;
 import io.waystation.launcher.text.ControlCharacters;
@@ -27,6 +28,7 @@ import java.util.stream.Collectors;
         })
 final class SafeStopCommand extends ConsoleCommand {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
+    private static final Duration FAILING_MAX = Duration.ofMinutes(1);
     private static final Duration UNRESOLVED_MAX = Duration.ofMinutes(1);
 
     @Option(
@@ -34,7 +36,7 @@ final class SafeStopCommand extends ConsoleCommand {
             paramLabel = "HOST",
             description =
                     "Also ends once this name has not resolved for a minute, as after an"
-                        + " uninstallation.")
+                            + " uninstallation.")
     private String host = "";
 
     @Override
@@ -43,7 +45,7 @@ final class SafeStopCommand extends ConsoleCommand {
         long resolvedNs = System.nanoTime();
         String reported = "";
         while (System.nanoTime() - resolvedNs < UNRESOLVED_MAX.toNanos()) {
-            JsonNode permit = client.post("/stop-permit", Map.of());
+            JsonNode permit = request(client);
             if (permit.path("granted").asBoolean()) {
                 out().println("The node can stop.");
                 out().flush();
@@ -73,6 +75,23 @@ final class SafeStopCommand extends ConsoleCommand {
                                 + ControlCharacters.escape(host)
                                 + " no longer resolves.");
         out().flush();
+    }
+
+    /**
+     * A failure ends the command, and a script then usually stops the node. So one is not enough.
+     */
+    private static JsonNode request(ApiClient client) {
+        long startNs = System.nanoTime();
+        while (true) {
+            try {
+                return client.post("/stop-permit", Map.of());
+            } catch (ApiException e) {
+                if (!e.isUnavailable() || System.nanoTime() - startNs > FAILING_MAX.toNanos()) {
+                    throw e;
+                }
+                LockSupport.parkNanos(INTERVAL.toNanos());
+            }
+        }
     }
 
     private boolean resolves() {

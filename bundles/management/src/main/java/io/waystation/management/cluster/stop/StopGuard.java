@@ -57,7 +57,7 @@ public final class StopGuard {
         calls.serve(INTENT, _ -> isStopping.getAsBoolean() ? Intent.STOPPING : turns.intent());
     }
 
-    /** Asks once whether this node may stop now. Blocks for a few seconds at most. */
+    /** Asks once whether this node may stop. Blocks for a few seconds at most. */
     Permit request() {
         return switch (turns.request(
                 () ->
