@@ -60,7 +60,7 @@ record ControllerOptions(NodeId self, VoterOptions voters, Path directory) {
                         Check.input(
                                 all.containsAll(groupNodes),
                                 "broker.groups: %s has unknown nodes; list all of %s in"
-                                    + " cluster.nodes",
+                                        + " cluster.nodes",
                                 group,
                                 groupNodes));
         return new ControllerOptions(

@@ -32,7 +32,7 @@ final class ContainerLoad {
         String secretKey =
                 cluster.run(
                         "kubectl get secret mq --output 'jsonpath={.data.client-secret-key}' |"
-                            + " base64 --decode");
+                                + " base64 --decode");
         Shell java =
                 cluster.shell()
                         .within(

@@ -45,7 +45,7 @@ final class HelmUpgradeTest {
         cluster.await(
                 "the first new pod",
                 "kubectl get pod mq-2 --output json | jq -e '.spec.initContainers and"
-                    + " .status.podIP'");
+                        + " .status.podIP'");
         cluster.run(
                 """
                 address=$(kubectl get pod mq-2 --output 'jsonpath={.status.podIP}')

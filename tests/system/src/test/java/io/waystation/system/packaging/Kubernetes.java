@@ -36,7 +36,7 @@ final class Kubernetes implements AutoCloseable {
                 Files.isExecutable(Path.of(PROGRAMS, "kubelet"))
                         && Files.exists(Path.of("/usr/lib/cni/bridge")),
                 "install containernetworking-plugins, and name the directory with Kubernetes, etcd"
-                    + " and helm in KUBERNETES_BIN");
+                        + " and helm in KUBERNETES_BIN");
         directory = Image.ALL.resolve("kubernetes-" + name);
         Shell.HOST.run("rm -rf --one-file-system \"$1\"; mkdir -p \"$1\"", directory);
         Shell configured =
@@ -110,7 +110,7 @@ final class Kubernetes implements AutoCloseable {
     void awaitRollout() throws Exception {
         run(
                 "kubectl rollout status statefulset/mq --timeout 15m && kubectl rollout status"
-                    + " deployment/mq-master --timeout 3m || { kubectl get pods; false; }");
+                        + " deployment/mq-master --timeout 3m || { kubectl get pods; false; }");
     }
 
     /** Sends a signal to the JVM of a node, as a failure of its machine would. */

@@ -1,6 +1,5 @@
 package io.waystation.broker.group.retention;
 
-
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Function;

@@ -11,7 +11,7 @@ public record StopApi(ActionContext context, StopGuard guard) {
             action = "RESTART_NODE",
             summary =
                     "Asks whether the responding node may stop now; repeat it until 'granted' is"
-                        + " true")
+                            + " true")
     StopGuard.Permit request() {
         return context.read(Nodes.RESTART_NODE, guard::request);
     }
