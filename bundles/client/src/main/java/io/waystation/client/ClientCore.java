@@ -84,7 +84,7 @@ final class ClientCore implements AutoCloseable {
         brokers = new Connections(client, options, this::brokerConnected, this::brokerUnreachable);
         published = new PublishedAddresses(!options.isOwnBrokersOnly(), brokers::disconnect);
         nameServers = new NameServers(options, names, published);
-        routes = new Routes(nameServers, brokers::disconnect);
+        routes = new Routes(nameServers, brokers);
         schedulePeriodic(options.routeRefreshMs(), routes::refreshAll);
         schedulePeriodic(options.heartbeatMs(), membership::heartbeat);
         tracer = new Tracer(options.isTracing() ? new TraceSender(this) : null);

@@ -1,7 +1,10 @@
 package io.waystation.client;
 
 import io.waystation.wire.RemotingCommand;
+import io.waystation.wire.RequestCode;
 import io.waystation.wire.ResponseCode;
+import io.waystation.wire.body.CheckClientConfig;
+import io.waystation.wire.body.SubscriptionData;
 import io.waystation.wire.header.RouteRequestHeader;
 import io.waystation.wire.net.Addresses;
 import io.waystation.wire.net.RemotingChannel;
@@ -159,6 +162,33 @@ final class Connections {
         }
     }
 
+    /**
+     * Closes the connection to a server unless the server responds to a request within the connect
+     * timeout. Any response will do, even a refusal.
+     */
+    void disconnectIfSilent(String address) {
+        Slot slot = slots.get(address);
+        RemotingChannel open = slot == null ? null : slot.openChannel();
+        if (open == null) {
+            // An attempt to connect has the same timeout.
+            return;
+        }
+        // Every client may send this request, and it changes nothing.
+        byte[] probe =
+                new CheckClientConfig("", "", SubscriptionData.of("", "*", "TAG", 0)).encode();
+        open.call(
+                        RemotingCommand.request(RequestCode.CHECK_CLIENT_CONFIG).withBody(probe),
+                        connectTimeoutMs)
+                .whenComplete(
+                        (response, failure) -> {
+                            if (response == null) {
+                                open.close();
+                            } else {
+                                response.release();
+                            }
+                        });
+    }
+
     private static String tlsProblem(@Nullable Throwable failure) {
         Throwable cause = failure == null ? null : failure.getCause();
         return cause instanceof SSLException ? ": " + cause.getMessage() : "";
@@ -187,6 +217,13 @@ final class Connections {
                 opening = current;
             }
             return current;
+        }
+
+        synchronized @Nullable RemotingChannel openChannel() {
+            CompletableFuture<RemotingChannel> current = opening;
+            return current != null && current.isDone() && !current.isCompletedExceptionally()
+                    ? current.join()
+                    : null;
         }
 
         private boolean isStale(CompletableFuture<RemotingChannel> current) {

@@ -1,5 +1,6 @@
 package io.waystation.client;
 
+import io.waystation.wire.body.BrokerData;
 import io.waystation.wire.message.Names;
 
 import org.jspecify.annotations.Nullable;
@@ -11,7 +12,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 
 /**
  * Caches the routes of the topics in use. A route is fetched on first use, and refreshed
@@ -25,18 +25,13 @@ final class Routes {
     private static final int NEW_TOPIC_QUEUES = 4;
 
     private final NameServers nameServers;
-    private final Consumer<String> onBrokerRemoved;
+    private final Connections brokers;
     private final Map<String, TopicRoute> cache = new ConcurrentHashMap<>();
     private final Map<String, CompletableFuture<TopicRoute>> inFlight = new ConcurrentHashMap<>();
 
-    /**
-     * Creates an empty cache.
-     *
-     * @param onBrokerRemoved receives the address of each broker that is no longer in any route
-     */
-    Routes(NameServers nameServers, Consumer<String> onBrokerRemoved) {
+    Routes(NameServers nameServers, Connections brokers) {
         this.nameServers = nameServers;
-        this.onBrokerRemoved = onBrokerRemoved;
+        this.brokers = brokers;
     }
 
     @Nullable TopicRoute cached(String topic) {
@@ -110,7 +105,7 @@ final class Routes {
                             if (thrown == null) {
                                 TopicRoute before = cache.put(topic, route);
                                 result.complete(route);
-                                reportRemovedBrokers(before);
+                                disconnectRemoved(before, route);
                             } else {
                                 result.completeExceptionally(Failures.of(thrown));
                             }
@@ -168,7 +163,7 @@ final class Routes {
                                 TopicRoute route =
                                         TopicRoute.provisional(topic, template, NEW_TOPIC_QUEUES);
                                 if (cache.replace(topic, before, route)) {
-                                    reportRemovedBrokers(before);
+                                    disconnectRemoved(before, route);
                                 }
                             });
         }
@@ -203,14 +198,26 @@ final class Routes {
     }
 
     /**
-     * Calls {@code onBrokerRemoved} for each broker of the previous route that is no longer in any
-     * cached route. Pending requests to those brokers then fail immediately instead of timing out.
+     * Disconnects each broker of the previous route that is no longer in any cached route, so that
+     * pending requests fail at once instead of timing out. If its whole group has left the route,
+     * the topic may only have moved, and the broker keeps its connection while it responds.
      */
-    private void reportRemovedBrokers(@Nullable TopicRoute before) {
-        if (before != null) {
-            Set<String> removed = new LinkedHashSet<>(before.addresses());
-            removed.removeAll(brokerAddresses(true));
-            removed.forEach(onBrokerRemoved);
+    private void disconnectRemoved(@Nullable TopicRoute before, TopicRoute after) {
+        if (before == null) {
+            return;
+        }
+        Set<String> used = brokerAddresses(true);
+        for (BrokerData group : before.brokers()) {
+            for (String address : group.addresses().values()) {
+                if (used.contains(address)) {
+                    continue;
+                }
+                if (after.hasBroker(group.brokerName())) {
+                    brokers.disconnect(address);
+                } else {
+                    brokers.disconnectIfSilent(address);
+                }
+            }
         }
     }
 

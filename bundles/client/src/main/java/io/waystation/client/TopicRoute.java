@@ -203,4 +203,12 @@ final class TopicRoute {
         brokers.values().forEach(broker -> all.addAll(broker.addresses().values()));
         return all;
     }
+
+    Collection<BrokerData> brokers() {
+        return Collections.unmodifiableCollection(brokers.values());
+    }
+
+    boolean hasBroker(String brokerName) {
+        return brokers.containsKey(brokerName);
+    }
 }

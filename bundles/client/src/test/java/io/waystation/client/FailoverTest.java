@@ -205,6 +205,39 @@ class FailoverTest {
     }
 
     @Test
+    void aBrokerThatTheTopicLeavesKeepsItsPendingRequests() throws Exception {
+        try (FakeCluster cluster = new FakeCluster(1)) {
+            FakeBroker left = cluster.broker();
+            CompletableFuture<SendReceipt> send = hangSendAndMoveTopic(cluster, options(cluster));
+
+            FakeCluster.await("probed or resent", () -> left.probes.get() > 0 || send.isDone());
+
+            assertFalse(send.isDone());
+            left.closeHungConnections();
+            awaitPrompt(send);
+        }
+    }
+
+    @Test
+    void retriesWhenASilentBrokerGroupLeavesTheRoute() throws Exception {
+        try (FakeCluster cluster = new FakeCluster(1)) {
+            cluster.broker().answersProbes = false;
+            awaitPrompt(hangSendAndMoveTopic(cluster, options(cluster).connectTimeoutMs(2_000)));
+        }
+    }
+
+    private static CompletableFuture<SendReceipt> hangSendAndMoveTopic(
+            FakeCluster cluster, ClientOptions options) {
+        FakeBroker left = cluster.broker();
+        Producer producer = cluster.client(options.routeRefreshMs(100)).producer(producer());
+        left.sendBehavior = header -> SendBehavior.HANG;
+        CompletableFuture<SendReceipt> send = producer.sendAsync(MESSAGE);
+        FakeCluster.await("sent", () -> left.sendRequests.get() == 1);
+        cluster.moveTopicToNewBroker();
+        return send;
+    }
+
+    @Test
     void orderedSendsKeepOrderDuringFailover() throws Exception {
         try (FakeCluster cluster = new FakeCluster(1)) {
             Producer producer = cluster.client(options(cluster)).producer(producer());

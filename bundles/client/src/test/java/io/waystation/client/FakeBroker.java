@@ -4,6 +4,7 @@ import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
 import io.waystation.wire.ResponseCode;
 import io.waystation.wire.WireException;
+import io.waystation.wire.body.CheckClientConfig;
 import io.waystation.wire.body.HeartbeatData;
 import io.waystation.wire.body.LockBatchRequest;
 import io.waystation.wire.body.LockBatchResponse;
@@ -92,6 +93,8 @@ final class FakeBroker implements AutoCloseable {
     volatile Function<SendRequestHeader, SendBehavior> sendBehavior = header -> SendBehavior.STORE;
     volatile boolean acceptsSendBack = true;
     volatile boolean grantsLocks = true;
+    volatile boolean answersProbes = true;
+    final AtomicInteger probes = new AtomicInteger();
     private final Set<RemotingChannel> hanging = ConcurrentHashMap.newKeySet();
     final FakePops pops = new FakePops(this);
     final FakeTransactions transactions = new FakeTransactions(this);
@@ -106,6 +109,7 @@ final class FakeBroker implements AutoCloseable {
                         .on(RequestCode.SEND_BATCH_MESSAGE, this::send)
                         .on(RequestCode.PULL_MESSAGE, this::pull)
                         .on(RequestCode.HEART_BEAT, this::heartbeat)
+                        .on(RequestCode.CHECK_CLIENT_CONFIG, this::probe)
                         .on(RequestCode.UNREGISTER_CLIENT, this::unregister)
                         .on(RequestCode.GET_CONSUMER_LIST_BY_GROUP, this::memberList)
                         .on(RequestCode.QUERY_CONSUMER_OFFSET, this::committed)
@@ -133,6 +137,14 @@ final class FakeBroker implements AutoCloseable {
 
     String address() {
         return "127.0.0.1:" + server.address().getPort();
+    }
+
+    private void probe(RemotingChannel channel, RemotingCommand request) {
+        var unused = CheckClientConfig.decode(request.bodyBytes());
+        if (answersProbes) {
+            channel.respond(request.response(ResponseCode.SUCCESS));
+        }
+        probes.incrementAndGet();
     }
 
     private void send(RemotingChannel channel, RemotingCommand request) {

@@ -148,6 +148,10 @@ final class FakeCluster implements AutoCloseable {
         isWithoutMasters = without;
     }
 
+    void moveTopicToNewBroker() {
+        replaced.add(brokers.set(0, new FakeBroker("broker-z", threads)));
+    }
+
     FakeBroker broker() {
         return brokers.get(0);
     }
