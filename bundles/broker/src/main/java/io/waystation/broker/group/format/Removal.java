@@ -25,12 +25,20 @@ import java.util.function.Predicate;
  * @param lastMs the time of the latest removal, in epoch ms
  */
 public record Removal(Key key, long messages, long unread, long firstMs, long lastMs) {
+    /** What remains of a key of the state table. Only the longest POP retry topic exceeds it. */
+    private static final int TOPIC_CHARS_MAX = StateChanges.KEY_BYTES_MAX - 3 - Long.BYTES;
+
     /**
      * What a record is about.
      *
+     * @param topic a name that is too long for a key loses its end
      * @param origin the user or the policy behind the cause; empty if there is none
      */
     public record Key(String topic, RemovalCause cause, String origin) {
+        public Key {
+            topic = shortened(topic);
+        }
+
         /** The origin is hashed, because a key of the state table is too short for it. */
         public byte[] bytes() {
             byte[] prefix = prefix(topic);
@@ -98,8 +106,12 @@ public record Removal(Key key, long messages, long unread, long firstMs, long la
         return new Removal(key, in.getLong(), in.getLong(), in.getLong(), in.getLong());
     }
 
+    private static String shortened(String topic) {
+        return topic.substring(0, Math.min(topic.length(), TOPIC_CHARS_MAX));
+    }
+
     private static byte[] prefix(String topic) {
-        byte[] name = topic.getBytes(StandardCharsets.UTF_8);
+        byte[] name = shortened(topic).getBytes(StandardCharsets.UTF_8);
         return ByteBuffer.allocate(name.length + 2)
                 .put(StateKeys.REMOVAL)
                 .put(name)

@@ -45,6 +45,15 @@ final class RemovalsTest extends StorageFixture {
     }
 
     @Test
+    void fitTheStateTableForTheLongestRetryTopic() {
+        String topic = "%RETRY%" + "g".repeat(255) + "_" + "t".repeat(127);
+
+        byte[] key = new Removal.Key(topic, RemovalCause.AGE, "").bytes();
+
+        assertEquals(StateChanges.KEY_BYTES_MAX, key.length);
+    }
+
+    @Test
     void countAMessageOnceIfTwoPurgesOverlap() {
         store("T", 10);
         group.store.log().hold(true);
