@@ -29,6 +29,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * Lists or runs the tests of the module in the working directory, on that module's class path.
@@ -99,7 +100,8 @@ public final class SuiteRunner {
         TestPlan plan = LauncherFactory.create().discover(request(List.of()).build());
         Set<String> lines = new TreeSet<>();
         for (TestIdentifier type : classesOf(plan)) {
-            plan.getDescendants(type).stream()
+            // A parameterized class has no children before it runs.
+            Stream.concat(Stream.of(type), plan.getDescendants(type).stream())
                     .filter(test -> plan.getChildren(test).isEmpty())
                     .flatMap(test -> suitesOf(test.getTags()).stream())
                     .forEach(suite -> lines.add(suite + " " + nameOf(type)));
