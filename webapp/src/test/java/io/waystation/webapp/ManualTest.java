@@ -46,11 +46,11 @@ final class ManualTest {
 
     /** The generated pages quote the product's help, which upgraded clusters show too. */
     @Test
-    void onlyTheUpgradePageHasConditionsOfEarlierReleases() {
+    void onlyTheUpgradePagesHaveConditionsOfEarlierReleases() {
         Pattern condition =
                 Pattern.compile("(?i)feature level \\d|(earlier|older|first|second|third) release");
         assertEquals(
-                List.of("/docs/tasks/upgrading.md", "/docs/tasks/upgrading-from-0.md"),
+                List.of("/docs/tasks/upgrading-from-0.md", "/docs/reference/release-notes.md"),
                 Manual.contents().stream()
                         .filter(
                                 path ->

@@ -20,8 +20,8 @@ final class OutageCalls {
                     openapi.json operations optional-plugins outbound plugin-actions plugin-panels
                     plugins protocol-ports quarantine quarantine-overview quotas
                     replication-strategies restore roles secrets session sessions set-up settings
-                    sign-in status storage support-bundle tls tokens topology users voters
-                    zone-traffic zones\
+                    sign-in status stop-permit storage support-bundle tls tokens topology users
+                    voters zone-traffic zones\
                     """
                             .split("\\s+"));
 

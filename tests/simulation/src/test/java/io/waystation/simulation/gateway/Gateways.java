@@ -185,6 +185,13 @@ public final class Gateways extends EmbeddedNodes {
                 () -> node(0).api().get("/broker-groups").path(0).path("inSync").size() == count);
     }
 
+    /** The controller may still be electing its first leader. */
+    @Override
+    protected boolean meansNotYet(RuntimeException failure) {
+        return failure instanceof NodeApi.Refused refused
+                && refused.body().toString().contains("CONTROLLER_NO_LEADER");
+    }
+
     /** Returns the API of node 0, signed in as an administrator whom the first call creates. */
     public NodeApi administrator() throws IOException {
         if (administrator == null) {

@@ -82,7 +82,16 @@ final class JmsDuplicateModelTest {
             random = new Random(seed);
             node = JmsNode.withReliableDisk(seed);
             client = node.connect();
-            client.putPolicy(">", Map.of("duplicateWindowMs", 3_600_000L, "deliveriesMax", 1_000L));
+            // The model has no clock, so a queue must not pause after repeated rollbacks.
+            client.putPolicy(
+                    ">",
+                    Map.of(
+                            "duplicateWindowMs",
+                            3_600_000L,
+                            "deliveriesMax",
+                            1_000L,
+                            "backoffInitialMs",
+                            0L));
             queues.forEach(queue -> queue.consumer = client.open(queue.address));
         }
 

@@ -56,12 +56,13 @@ class PackageSourcesTest {
     }
 
     @Test
-    void thePackageTestRunsEveryBlockOfTheGuide() throws Exception {
+    void theLongTestsRunEveryBlockOfTheGuide() throws Exception {
+        Path tests =
+                Locations.root()
+                        .resolve("tests/system/src/test/java/io/waystation/system/packaging");
         String test =
-                Files.readString(
-                        Locations.root()
-                                .resolve(
-                                        "tests/system/src/test/java/io/waystation/system/packaging/PackagesTest.java"));
+                Files.readString(tests.resolve("PackagesTest.java"))
+                        + Files.readString(tests.resolve("LaterNodeTest.java"));
         assertFalse(InstallGuide.blocks().isEmpty());
         InstallGuide.blocks()
                 .keySet()
