@@ -38,6 +38,8 @@ public final class ApiClient implements AutoCloseable {
      */
     private static final String LOCAL_KEY = "local-key";
 
+    private static final int CONFIGURE_ATTEMPTS_MAX = 5;
+
     private static final int OK_MAX = 299;
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -212,6 +214,25 @@ public final class ApiClient implements AutoCloseable {
 
     public JsonNode put(String path, Map<String, ?> body) {
         return sendJson("PUT", path, body);
+    }
+
+    /**
+     * Changes keys of the cluster's configuration, whatever its revision is. A new cluster also
+     * changes its configuration itself, so a conflict is retried a few times.
+     */
+    public void configure(Map<String, String> changes) {
+        for (int attempt = 1; ; attempt++) {
+            long revision = get("/configuration").path("revision").asLong();
+            try {
+                JsonNode unused =
+                        post("/configuration", Map.of("changes", changes, "seen", revision));
+                return;
+            } catch (ApiException e) {
+                if (!e.isConflict() || attempt == CONFIGURE_ATTEMPTS_MAX) {
+                    throw e;
+                }
+            }
+        }
     }
 
     private JsonNode sendJson(String method, String path, Map<String, ?> body) {

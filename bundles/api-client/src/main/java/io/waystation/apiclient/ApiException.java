@@ -25,6 +25,11 @@ public final class ApiException extends RuntimeException {
         return status == HttpURLConnection.HTTP_CONFLICT;
     }
 
+    /** Returns whether the object that the request names does not exist. */
+    public boolean isNotFound() {
+        return status == HttpURLConnection.HTTP_NOT_FOUND;
+    }
+
     /** Returns whether the node responded, but did not accept the credentials or the session. */
     public boolean isUnauthorized() {
         return status == HttpURLConnection.HTTP_UNAUTHORIZED;

@@ -6,37 +6,27 @@ import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 
 /**
  * The process {@code waystation local-cluster serve}, which owns the nodes. It ends them when its
  * standard input closes. Thread-safe.
  */
 final class Supervisor {
-    /**
-     * The nodes start faster, and accept messages on a disk that other files have nearly filled.
-     */
-    private static final String NODE_OPTIONS =
-            "-XX:TieredStopAtLevel=1 -Dwaystation.disk.usedBytesMax=1073741824";
-
+    private final Path directory;
     private final Process process;
     private final BufferedReader responses;
 
-    Supervisor(Path program, int nodes) {
+    Supervisor(Path program, TestBrokerOptions options) {
         try {
-            String directory = Files.createTempDirectory("waystation-test-").toString();
-            ProcessBuilder builder =
-                    new ProcessBuilder(
-                                    program.toString(),
-                                    "local-cluster",
-                                    "serve",
-                                    "--dir",
-                                    directory,
-                                    "--nodes",
-                                    Integer.toString(nodes))
-                            .redirectErrorStream(true);
-            builder.environment()
-                    .merge("WAYSTATION_JVM_OPTIONS", NODE_OPTIONS, (own, ours) -> ours + " " + own);
-            process = builder.start();
+            directory = Files.createTempDirectory("waystation-test-");
+            List<String> command = new ArrayList<>();
+            Collections.addAll(
+                    command, program.toString(), "local-cluster", "serve", "--dir=" + directory);
+            command.addAll(options.arguments());
+            process = new ProcessBuilder(command).redirectErrorStream(true).start();
         } catch (IOException e) {
             throw new IllegalStateException("Cannot start " + program + ": " + e.getMessage(), e);
         }
@@ -47,7 +37,14 @@ final class Supervisor {
 
     /** Returns the fields of the READY line. */
     synchronized String awaitReady() {
-        return await("READY", "Waystation did not start");
+        try {
+            return await("READY", "Waystation did not start");
+        } catch (IllegalStateException e) {
+            close();
+            // The directory is still empty if the program failed before it took it over.
+            boolean unused = directory.toFile().delete();
+            throw e;
+        }
     }
 
     /** Returns what follows OK in the response. */
@@ -77,6 +74,11 @@ final class Supervisor {
             throw new IllegalStateException(output.toString(), e);
         }
         throw new IllegalStateException(output.toString());
+    }
+
+    /** Returns the directory that has a home for each node. */
+    Path directory() {
+        return directory;
     }
 
     boolean isAlive() {

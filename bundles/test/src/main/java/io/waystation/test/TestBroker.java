@@ -1,10 +1,9 @@
 package io.waystation.test;
 
+import java.nio.file.Path;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 
 /**
  * One node, or a cluster of three with synchronous replication, on free ports of 127.0.0.1. The
@@ -12,17 +11,13 @@ import java.util.Set;
  * Thread-safe. Methods block, and throw {@link IllegalStateException} with the cause if they fail.
  */
 public final class TestBroker implements AutoCloseable {
-    private static final Map<Integer, TestBroker> SHARED = new HashMap<>();
+    private static final Map<TestBrokerOptions, TestBroker> SHARED = new HashMap<>();
 
     private final Supervisor supervisor;
     private final Map<String, String> addresses = new HashMap<>();
-    private final Set<String> topics = new HashSet<>();
 
-    private TestBroker(int nodes) {
-        if (nodes != 1 && nodes != 3) {
-            throw new IllegalArgumentException("A test broker has 1 or 3 nodes, not " + nodes);
-        }
-        supervisor = new Supervisor(Installation.findProgram(), nodes);
+    private TestBroker(TestBrokerOptions options) {
+        supervisor = new Supervisor(Installation.findProgram(), options);
         for (String field : supervisor.awaitReady().split(" ", -1)) {
             int separator = field.indexOf('=');
             addresses.put(field.substring(0, separator), field.substring(separator + 1));
@@ -31,16 +26,26 @@ public final class TestBroker implements AutoCloseable {
 
     /** Starts a broker for the caller alone, who should close it. */
     public static TestBroker start(int nodes) {
-        return new TestBroker(nodes);
+        return start(TestBrokerOptions.nodes(nodes));
+    }
+
+    /** Starts a broker with these options for the caller alone, who should close it. */
+    public static TestBroker start(TestBrokerOptions options) {
+        return new TestBroker(options);
     }
 
     /** Returns the broker that the tests of this JVM share, and starts it on first use. */
     public static TestBroker shared(int nodes) {
+        return shared(TestBrokerOptions.nodes(nodes));
+    }
+
+    /** Returns the broker that the tests with equal options share, and starts it on first use. */
+    public static TestBroker shared(TestBrokerOptions options) {
         synchronized (SHARED) {
-            TestBroker broker = SHARED.get(nodes);
+            TestBroker broker = SHARED.get(options);
             if (broker == null || !broker.supervisor.isAlive()) {
-                broker = start(nodes);
-                SHARED.put(nodes, broker);
+                broker = start(options);
+                SHARED.put(options, broker);
             }
             return broker;
         }
@@ -71,21 +76,18 @@ public final class TestBroker implements AutoCloseable {
     }
 
     /** Creates a topic with four queues, unless it exists, and waits until it has a route. */
-    public synchronized void createTopic(String name) {
+    public void createTopic(String name) {
         if (!name.matches("\\S+")) {
             throw new IllegalArgumentException("Not a topic name: '" + name + "'");
         }
-        if (!topics.contains(name)) {
-            String unused = supervisor.request("create-topic " + name);
-            topics.add(name);
-        }
+        String unused = supervisor.request("create-topic " + name);
     }
 
     /**
-     * Restarts killed nodes, and deletes the messages of all topics and JMS destinations, also the
-     * scheduled ones. Topics, groups and subscriptions stay, so running consumers continue.
-     * Messages that a consumer has already fetched, and those of open transactions, are not
-     * affected.
+     * Restarts killed nodes, and deletes the messages and deduplication keys of all topics and JMS
+     * destinations. That includes scheduled messages and prepared XA transactions. Topics, groups
+     * and subscriptions stay, so running consumers continue. Messages that a consumer keeps, and
+     * those of open transactions, are not affected.
      */
     public void reset() {
         String unused = supervisor.request("reset");
@@ -102,6 +104,14 @@ public final class TestBroker implements AutoCloseable {
     /** Starts the killed nodes, and waits until all replicas are in sync. */
     public void restartKilledNodes() {
         String unused = supervisor.request("restart");
+    }
+
+    /**
+     * Copies the nodes' logs to a directory that outlives the broker, and returns it. It is in the
+     * project's {@code target} or {@code build} directory, or else in that for temporary files.
+     */
+    public Path saveLogs() {
+        return NodeLogs.save(supervisor.directory());
     }
 
     /** Kills the nodes and deletes their data. */

@@ -1,16 +1,28 @@
 package io.waystation.test;
 
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.platform.commons.support.AnnotationSupport;
+import org.opentest4j.TestAbortedException;
 
+import java.net.URI;
+import java.net.URL;
+import java.nio.file.Path;
+import java.nio.file.Paths;
 import java.util.Objects;
 
-/** Implements {@link WaystationTest}. Stateless. */
-final class WaystationExtension implements BeforeEachCallback, ParameterResolver {
+/** Implements {@link WaystationTest}. Thread-safe. */
+final class WaystationExtension
+        implements BeforeEachCallback, AfterEachCallback, ParameterResolver {
+    private static final ExtensionContext.Namespace NAMESPACE =
+            ExtensionContext.Namespace.create(WaystationExtension.class);
+
+    /** Set by {@link CachedContexts}, which this class cannot name because Spring is optional. */
+    static volatile Runnable closeIdleContexts = () -> {};
 
     /** Finds the annotation on a class, or on the class that encloses a nested test. */
     static @Nullable WaystationTest declarationOf(Class<?> testClass) {
@@ -24,8 +36,41 @@ final class WaystationExtension implements BeforeEachCallback, ParameterResolver
         return null;
     }
 
+    static TestBrokerOptions optionsOf(WaystationTest declaration) {
+        TestBrokerOptions options = TestBrokerOptions.nodes(declaration.nodes());
+        for (String setting : declaration.settings()) {
+            String[] parts = split("settings", setting);
+            options = options.setting(parts[0], parts[1]);
+        }
+        for (String user : declaration.users()) {
+            String[] parts = split("users", user);
+            options = options.user(parts[0], parts[1]);
+        }
+        for (String plugin : declaration.plugins()) {
+            options = options.plugin(plugin);
+        }
+        String definitions = declaration.definitions();
+        return definitions.isEmpty() ? options : options.definitions(locate(definitions));
+    }
+
+    private static String[] split(String attribute, String entry) {
+        String[] parts = entry.trim().split("\\s*=\\s*", 2);
+        if (parts.length < 2) {
+            throw new IllegalArgumentException(
+                    "An entry of @WaystationTest(" + attribute + ") has no '=': " + entry);
+        }
+        return parts;
+    }
+
+    private static Path locate(String name) {
+        URL resource = Thread.currentThread().getContextClassLoader().getResource(name);
+        return resource != null && resource.getProtocol().equals("file")
+                ? Paths.get(URI.create(resource.toString()))
+                : Paths.get(name);
+    }
+
     static TestBroker broker(WaystationTest declaration) {
-        TestBroker broker = TestBroker.shared(declaration.nodes());
+        TestBroker broker = TestBroker.shared(optionsOf(declaration));
         for (String topic : declaration.topics()) {
             broker.createTopic(topic);
         }
@@ -34,10 +79,33 @@ final class WaystationExtension implements BeforeEachCallback, ParameterResolver
 
     @Override
     public void beforeEach(ExtensionContext context) {
+        closeIdleContexts.run();
         WaystationTest declaration = declarationOf(context);
         TestBroker broker = broker(declaration);
+        context.getStore(NAMESPACE).put(TestBroker.class, broker);
         if (declaration.reset()) {
             broker.reset();
+        }
+    }
+
+    @Override
+    public void afterEach(ExtensionContext context) {
+        TestBroker broker = (TestBroker) context.getStore(NAMESPACE).get(TestBroker.class);
+        Throwable failure = context.getExecutionException().orElse(null);
+        if (broker != null && failure != null && !(failure instanceof TestAbortedException)) {
+            String note = "The logs of Waystation's nodes are in " + broker.saveLogs();
+            failure.addSuppressed(new LogLocation(note));
+            // Some reports omit suppressed exceptions.
+            System.err.println(note);
+        }
+    }
+
+    /** A note on a test's failure. */
+    private static final class LogLocation extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        LogLocation(String note) {
+            super(note, null, false, false);
         }
     }
 

@@ -10,9 +10,9 @@ import java.lang.annotation.Target;
 
 /**
  * Gives a JUnit 5 test class a {@link TestBroker}, as a parameter of its constructor or of any
- * method. All classes that ask for the same number of nodes share one broker. A Spring test also
- * gets the connection properties, such as {@code rocketmq.name-server} and {@code
- * waystation.jms.url}.
+ * method. All classes that ask for the same nodes, settings, plugins, definitions and users share
+ * one broker. A Spring test also gets the connection properties, such as {@code
+ * rocketmq.name-server} and {@code waystation.jms.url}.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
@@ -27,6 +27,21 @@ public @interface WaystationTest {
      * a topic that only a send creates.
      */
     String[] topics() default {};
+
+    /** Settings of {@code waystation.properties} for every node, as {@code key=value}. */
+    String[] settings() default {};
+
+    /** Optional plugins, such as {@code migration-jms}, or the paths of plugins' jars. */
+    String[] plugins() default {};
+
+    /** A definitions file to apply: a path, or the name of a file among the test's resources. */
+    String definitions() default "";
+
+    /**
+     * Client users, as {@code accessKey=secretKey}. Any user turns access control on. Their
+     * permissions come from the {@link #definitions}.
+     */
+    String[] users() default {};
 
     /**
      * Whether {@link TestBroker#reset} runs before each test. Turn it off for tests that run in

@@ -211,6 +211,9 @@ record ClusterFile(ClusterPlan plan, String secret, List<ClusterNode> nodes, int
                                                             + String.join("+", group.nodes()))));
         }
         settings.put("broker.strategy", plan.strategy());
+        if (plan.strategy().equals("sync") && plan.placement().getFirst().nodes().size() == 1) {
+            settings.put("broker.minInSync", "1");
+        }
         settings.putAll(plan.sortedSettings());
         settings.computeIfPresent(ClusterPlan.ZONES, (_, _) -> plan.zone(node.name()));
         if (plan.isVoteOnly(node.name())) {

@@ -39,9 +39,6 @@ record LinkedSettings(ClusterFile cluster) {
         cluster.nodes().stream()
                 .filter(ClusterNode::isWitness)
                 .forEach(witness -> settings.put("dr.witness", address(witness)));
-        if (plan.nodes() == 1) {
-            settings.put("broker.minInSync", "1");
-        }
         settings.putAll(plan.settings());
         return inSite(
                 node, new ClusterPlan(plan.nodes(), plan.groups(), plan.strategy(), settings));

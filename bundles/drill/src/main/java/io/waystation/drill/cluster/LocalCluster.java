@@ -127,7 +127,7 @@ public final class LocalCluster implements AutoCloseable {
     public static LocalCluster createInNamespaces(
             Path directory, ClusterPlan plan, Path program, Consumer<String> progress) {
         Namespaces network = new Namespaces(plan.nodeNames());
-        NodeLauncher launcher = new NodeLauncher(program, network::commandPrefix);
+        NodeLauncher launcher = new NodeLauncher(program, network::commandPrefix, false);
         LocalCluster cluster =
                 create(directory, plan, OptionalInt.empty(), network::host, launcher, progress);
         cluster.links = network;
@@ -135,7 +135,7 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     private static NodeLauncher onLoopback(Path program) {
-        return new NodeLauncher(program, name -> List.of());
+        return new NodeLauncher(program, name -> List.of(), false);
     }
 
     private static LocalCluster create(
@@ -593,8 +593,7 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
-    /** Signs in to a node as its local user. The caller closes the client. */
-    ApiClient api(String name) {
-        return file.node(name).api(plan());
+    List<ClusterNode> nodes() {
+        return file.nodes();
     }
 }

@@ -14,9 +14,19 @@ import java.util.stream.Stream;
  *
  * @param program {@code bin/waystation} of an installation
  * @param commandPrefix maps a node's name to the prefix of its command line
+ * @param isForTests whether the nodes serve an application's tests. They then stay in this process
+ *     group, so that they end when it is killed
  */
-record NodeLauncher(Path program, Function<String, List<String>> commandPrefix)
+record NodeLauncher(Path program, Function<String, List<String>> commandPrefix, boolean isForTests)
         implements NodeStarter {
+
+    /**
+     * Such nodes start faster, accept messages on a disk that other files have nearly filled, and
+     * treat a purged topic as a new one.
+     */
+    private static final String TEST_OPTIONS =
+            "-XX:TieredStopAtLevel=1 -Dwaystation.disk.usedBytesMax=1073741824"
+                    + " -Dwaystation.queues.stayYoung=true";
 
     /** Runs a node in its own session, so that neither Ctrl-C nor closing the terminal stops it. */
     private static final Path SETSID = Path.of("/usr/bin/setsid");
@@ -27,7 +37,7 @@ record NodeLauncher(Path program, Function<String, List<String>> commandPrefix)
     @Override
     public StartedNode start(String name, Path home, Path output) {
         List<String> command = new ArrayList<>(commandPrefix.apply(name));
-        if (Files.isExecutable(SETSID)) {
+        if (!isForTests && Files.isExecutable(SETSID)) {
             command.add(SETSID.toString());
         }
         command.addAll(List.of(program.toString(), "run", "--home", home.toString()));
@@ -37,6 +47,10 @@ record NodeLauncher(Path program, Function<String, List<String>> commandPrefix)
                         .redirectInput(Path.of("/dev/null").toFile())
                         .redirectOutput(output.toFile());
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        if (isForTests) {
+            builder.environment()
+                    .merge("WAYSTATION_JVM_OPTIONS", TEST_OPTIONS, (own, ours) -> ours + " " + own);
+        }
         try {
             return NodeProcess.of(builder.start());
         } catch (IOException e) {

@@ -5,9 +5,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.waystation.apiclient.ApiClient;
 import io.waystation.client.ClientOptions;
 import io.waystation.client.Waystation;
+import io.waystation.client.WaystationException;
+import io.waystation.wire.body.BrokerData;
 import io.waystation.wire.body.QueueData;
 import io.waystation.wire.body.TopicConfig;
-import io.waystation.wire.message.Names;
 
 import org.jspecify.annotations.Nullable;
 
@@ -19,9 +20,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -32,32 +34,72 @@ public final class ServedCluster implements AutoCloseable {
     private static final String GROUP = "g1";
     private static final int QUEUES = 4;
 
+    private final ServedPlan plan;
+    private final List<Path> plugins;
+    private final ServedDirectory directory;
     private final LocalCluster cluster;
-    private final Path directory;
     private final Duration timeout;
-    private final List<String> killed = new ArrayList<>();
+    private final Awaiter awaiter = new Awaiter(_ -> {});
     private @Nullable ApiClient api;
+    private boolean hasKilled;
     private boolean isClosed;
 
-    /** Takes over a cluster that has not started, and its directory. */
-    public ServedCluster(LocalCluster cluster, Path directory, Duration timeout) {
-        this.cluster = cluster;
-        this.directory = directory;
+    /**
+     * Prepares a cluster in a new or empty directory.
+     *
+     * @param program {@code bin/waystation} of the installation whose code the nodes run
+     * @throws IllegalArgumentException if the plan is invalid, or the directory has other files
+     */
+    public ServedCluster(ServedPlan plan, Path directory, Path program, Duration timeout) {
+        ClusterPlan layout = plan.cluster();
+        Path optional = program.resolveSibling("../optional-plugins").normalize();
+        this.plan = plan;
         this.timeout = timeout;
+        this.plugins =
+                Stream.concat(Stream.of("protocol-http"), plan.plugins().stream())
+                        .map(name -> findPlugin(name, optional))
+                        .distinct()
+                        .toList();
+        this.directory = ServedDirectory.claim(directory);
+        NodeLauncher launcher = new NodeLauncher(program, _ -> List.of(), true);
+        cluster = LocalCluster.create(directory, layout, launcher, _ -> {});
+    }
+
+    private static Path findPlugin(String name, Path optional) {
+        if (name.endsWith(".jar") && Files.isRegularFile(Path.of(name))) {
+            return Path.of(name);
+        }
+        List<String> names = new ArrayList<>();
+        try (Stream<Path> jars = Files.list(optional)) {
+            for (Path jar : jars.sorted().toList()) {
+                names.add(jar.getFileName().toString().replaceAll("^waystation-|-\\d.*", ""));
+                if (names.getLast().equals(name)) {
+                    return jar;
+                }
+            }
+        } catch (IOException e) {
+            throw new ClusterException("Cannot read " + optional + ": " + e, e);
+        }
+        throw new IllegalArgumentException(
+                "The plugin " + name + " is neither an existing .jar nor one of " + names);
     }
 
     /** Starts the nodes with gRPC and HTTP, and returns their addresses as {@code NAME=VALUE}. */
-    public String start(Path installation) {
-        List<String> names = cluster.plan().nodeNames();
-        int firstPort = FreePorts.allocate(2 * names.size());
+    public String start() {
+        List<ClusterNode> nodes = cluster.nodes();
+        int firstPort = FreePorts.allocate(2 * nodes.size());
         List<String> grpc = new ArrayList<>();
-        for (int i = 0; i < names.size(); i++) {
-            addProtocols(cluster.home(names.get(i)), installation, firstPort + 2 * i);
+        for (int i = 0; i < nodes.size(); i++) {
+            addPlugins(nodes.get(i).home(), firstPort + 2 * i);
             grpc.add(ClusterNode.LOOPBACK + ":" + (firstPort + 2 * i));
         }
         cluster.start(timeout);
         cluster.awaitInSync(timeout);
-        new Awaiter(_ -> {}).await(timeout, () -> closedPort(firstPort, 2 * names.size()));
+        if (nodes.size() > 1) {
+            publishRelay();
+        }
+        define();
+        awaiter.await(timeout, () -> closedPort(firstPort, 2 * nodes.size()));
         return "nameserver=%s grpc=%s http=http://%s:%d"
                 .formatted(
                         cluster.nameServers(),
@@ -66,12 +108,11 @@ public final class ServedCluster implements AutoCloseable {
                         firstPort + 1);
     }
 
-    private static void addProtocols(Path home, Path installation, int grpcPort) {
-        try (Stream<Path> optional = Files.list(installation.resolve("optional-plugins"))) {
-            Path plugins = Files.createDirectories(home.resolve("plugins"));
-            for (Path jar :
-                    optional.filter(file -> file.toString().contains("protocol-http")).toList()) {
-                Files.copy(jar, plugins.resolve(jar.getFileName()));
+    private void addPlugins(Path home, int grpcPort) {
+        try {
+            Path installed = Files.createDirectories(home.resolve("plugins"));
+            for (Path jar : plugins) {
+                Files.copy(jar, installed.resolve(jar.getFileName()));
             }
             Files.writeString(
                     home.resolve("etc/waystation.properties"),
@@ -80,6 +121,74 @@ public final class ServedCluster implements AutoCloseable {
         } catch (IOException e) {
             throw new ClusterException("Cannot prepare " + home + ": " + e, e);
         }
+    }
+
+    /**
+     * Publishes an address that follows the master, because RocketMQ's client would take up to 30 s
+     * to ask for another one. The relay runs until this process ends.
+     */
+    private void publishRelay() {
+        List<Integer> ports = cluster.nodes().stream().map(ClusterNode::brokerPort).toList();
+        try {
+            TcpRelay relay = new TcpRelay(new MasterFinder(GROUP, ports), Duration.ZERO);
+            String address = ClusterNode.LOOPBACK + ":" + relay.port();
+            api().configure(Map.of("group." + GROUP + ".publishedAddress", address));
+            awaitNameServers("publishes " + address, client -> publishes(client, address));
+        } catch (IOException e) {
+            throw new ClusterException("Cannot open a port for the master: " + e, e);
+        }
+    }
+
+    private static boolean publishes(Waystation client, String address) {
+        BrokerData route = client.admin().cluster().brokers().get(GROUP);
+        return route != null && address.equals(route.publishedAddress());
+    }
+
+    /** The users come first, because the definitions would give them unknown keys. */
+    private void define() {
+        if (plan.users().isEmpty() && plan.definitions() == null) {
+            return;
+        }
+        try (ApiClient administrator = createAdministrator()) {
+            for (Map.Entry<String, String> user : plan.users().entrySet()) {
+                JsonNode unused =
+                        administrator.post(
+                                "/client-users",
+                                Map.of("accessKey", user.getKey(), "secretKey", user.getValue()));
+            }
+            Path file = plan.definitions();
+            if (file != null) {
+                JsonNode unused = administrator.upload("/definitions", file);
+            }
+            if (!plan.users().isEmpty()) {
+                JsonNode unused = administrator.post("/access-control", Map.of("on", true));
+            }
+        }
+    }
+
+    /** Users and permissions are beyond the role of a node's local user. */
+    private ApiClient createAdministrator() {
+        ClusterNode node = cluster.nodes().getFirst();
+        Path data = node.home().resolve("data");
+        Path code = data.resolve("setup-code");
+        String password = UUID.randomUUID().toString();
+        awaiter.await(timeout, () -> Files.exists(code) ? "" : "there is no setup code");
+        try {
+            JsonNode unused =
+                    api().post(
+                                    "/set-up",
+                                    Map.of(
+                                            "code",
+                                            Files.readString(code),
+                                            "name",
+                                            "admin",
+                                            "password",
+                                            password));
+        } catch (IOException e) {
+            throw new ClusterException("Cannot read " + code + ": " + e, e);
+        }
+        String url = cluster.consoleUrl(node.name()).orElseThrow();
+        return ApiClient.local(url, data, "admin", password, timeout);
     }
 
     private static String closedPort(int first, int count) {
@@ -95,85 +204,78 @@ public final class ServedCluster implements AutoCloseable {
 
     /** Creates a topic unless it exists, and waits until each running name server has its route. */
     public void createTopic(String name) {
-        try (Waystation client = Waystation.connect(ClientOptions.of(cluster.nameServers()))) {
+        try (Waystation client = connect(cluster.nameServers())) {
             if (!client.admin().topics().contains(name)) {
                 int permissions = QueueData.PERM_READ | QueueData.PERM_WRITE;
                 client.admin().putTopic(new TopicConfig(name, QUEUES, QUEUES, permissions, false));
             }
         }
-        for (String node : cluster.plan().nodeNames()) {
-            new Awaiter(_ -> {})
-                    .await(
-                            timeout,
-                            () ->
-                                    killed.contains(node)
-                                                    || cluster.nameServerListsTopic(name, node)
-                                            ? ""
-                                            : node + " has no route for " + name);
+        awaitNameServers("lists " + name, client -> client.admin().topics().contains(name));
+    }
+
+    private void awaitNameServers(String subject, Predicate<Waystation> condition) {
+        for (ClusterNode node : cluster.nodes()) {
+            try (Waystation client = connect(node.nameServer())) {
+                awaiter.await(
+                        timeout,
+                        () ->
+                                !node.isRunning() || holds(condition, client)
+                                        ? ""
+                                        : "waiting until " + node.name() + " " + subject);
+            }
         }
+    }
+
+    private static boolean holds(Predicate<Waystation> condition, Waystation client) {
+        try {
+            return condition.test(client);
+        } catch (WaystationException unreachable) {
+            return false;
+        }
+    }
+
+    private Waystation connect(String nameServers) {
+        Path keys = cluster.nodes().getFirst().clientKeys();
+        return Waystation.connect(
+                ClientOptions.of(nameServers).credentials(() -> StatusReader.read(keys)));
     }
 
     /** Kills the master, and returns its node. */
     public String killMaster() {
-        if (cluster.plan().nodes() < 3 || !killed.isEmpty()) {
+        if (plan.nodes() < 3 || hasKilled) {
             throw new ClusterException("A failover needs three running nodes");
         }
         cluster.awaitInSync(timeout);
         String master = cluster.awaitMasters(timeout).master(GROUP).orElseThrow().node();
-        signOut();
+        if (api != null) {
+            api.close();
+            api = null;
+        }
         cluster.kill(master);
-        killed.add(master);
+        hasKilled = true;
         return master;
     }
 
     /** Starts the killed nodes, and waits until all replicas are in sync. */
     public void restartKilled() {
-        if (!killed.isEmpty()) {
+        if (hasKilled) {
             cluster.start(timeout);
             cluster.awaitInSync(timeout);
-            killed.clear();
+            hasKilled = false;
         }
     }
 
     /** Restarts killed nodes, and deletes all messages that applications have sent. */
     public void reset() {
         restartKilled();
-        ApiClient node = api == null ? cluster.api(cluster.plan().nodeNames().getFirst()) : api;
-        api = node;
-        for (String topic : node.get("/topics?system=true").findValuesAsText("name")) {
-            if (!Names.isSystemTopic(topic)) {
-                deleteListed(node, topic, "scheduled", "scheduled/discard");
-                deleteListed(node, topic, "purge", "purge");
-            }
-        }
-        for (String kinds : List.of("queues", "topics")) {
-            for (JsonNode each : node.get("/jms/" + kinds)) {
-                if (each.path("depth").asLong() + each.path("scheduled").asLong() > 0) {
-                    String name = ApiClient.encoded(each.path("name").asText());
-                    JsonNode unused =
-                            node.post("/jms/" + kinds + "/-/purge?name=" + name, Map.of());
-                }
-            }
-        }
+        new MessageReset(api()).run();
     }
 
-    private static void deleteListed(
-            ApiClient node, String topic, String listing, String deletion) {
-        String query = "?name=" + ApiClient.encoded(topic);
-        JsonNode found = node.get("/topics/-/" + listing + query);
-        if (found.path("messages").asLong() > 0) {
-            JsonNode unused =
-                    node.post(
-                            "/topics/-/" + deletion + query,
-                            Map.of("positions", found.path("positions")));
+    private ApiClient api() {
+        if (api == null) {
+            api = cluster.nodes().getFirst().api(cluster.plan());
         }
-    }
-
-    private void signOut() {
-        if (api != null) {
-            api.close();
-            api = null;
-        }
+        return api;
     }
 
     /** Kills the nodes and deletes the directory. Idempotent. */
@@ -187,12 +289,6 @@ public final class ServedCluster implements AutoCloseable {
         List<ProcessHandle> nodes = ProcessHandle.current().children().toList();
         nodes.forEach(ProcessHandle::destroyForcibly);
         nodes.forEach(node -> node.onExit().join());
-        try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
-        } catch (IOException e) {
-            throw new ClusterException("Cannot delete " + directory + ": " + e, e);
-        }
+        directory.delete();
     }
 }

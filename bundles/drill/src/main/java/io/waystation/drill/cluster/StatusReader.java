@@ -70,7 +70,7 @@ final class StatusReader implements AutoCloseable {
         return credentials;
     }
 
-    private static Optional<Credentials> read(Path keys) {
+    static Optional<Credentials> read(Path keys) {
         try {
             return Files.exists(keys) ? Optional.of(Credentials.read(keys)) : Optional.empty();
         } catch (IOException e) {

@@ -35,8 +35,13 @@ public final class TcpRelay implements AutoCloseable {
         }
     }
 
+    /** Chooses the loopback port to which a new connection is forwarded. It may block. */
+    interface Target {
+        int port() throws IOException;
+    }
+
     private final ServerSocket listener;
-    private final InetSocketAddress target;
+    private final Target target;
     private final Duration latency;
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
     private final LongAdder relayedBytes = new LongAdder();
@@ -59,8 +64,12 @@ public final class TcpRelay implements AutoCloseable {
      * latency does not limit throughput.
      */
     public TcpRelay(int target, Duration latency) throws IOException {
+        this(() -> target, latency);
+    }
+
+    TcpRelay(Target target, Duration latency) throws IOException {
         this.latency = latency;
-        this.target = new InetSocketAddress(InetAddress.getLoopbackAddress(), target);
+        this.target = target;
         listener = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
         Thread.ofVirtual().name("relay").start(this::accept);
     }
@@ -124,7 +133,8 @@ public final class TcpRelay implements AutoCloseable {
         sockets.add(upstream);
         try {
             awaitForwarding(Direction.FORWARD);
-            upstream.connect(target);
+            upstream.connect(
+                    new InetSocketAddress(InetAddress.getLoopbackAddress(), target.port()));
             Thread.ofVirtual()
                     .name("relay")
                     .start(() -> pump(upstream, client, Direction.BACKWARD));
@@ -144,6 +154,10 @@ public final class TcpRelay implements AutoCloseable {
             }
             awaitForwarding(direction);
             to.shutdownOutput();
+            if (from.isOutputShutdown()) {
+                close(from);
+                close(to);
+            }
         } catch (IOException e) {
             close(from);
             close(to);

@@ -49,6 +49,17 @@ final class LocalClusterTest {
     }
 
     @Test
+    void oneNodeAcceptsSends() throws Exception {
+        Outcome started = start("start", "--nodes", "1");
+        assertEquals(0, started.code(), started::err);
+        String ready = started.out().lines().toList().getLast();
+
+        Outcome sent = send(ready.substring(ready.indexOf('=') + 1), "m");
+
+        assertEquals(0, sent.code(), sent::err);
+    }
+
+    @Test
     void nodesAreStartedKilledFrozenAndStopped() throws Exception {
         Outcome started =
                 start("start", "--nodes", "2", "--strategy", "single", "-D", "store.flush=async");

@@ -62,11 +62,20 @@ final class DefaultClients implements AutoCloseable {
     }
 
     /** Starts the consumer of an existing topic, unless it runs. */
-    synchronized void consume(String topic) {
+    void consume(String topic) {
+        consume(PushOptions.of(version, topic));
+    }
+
+    /** Starts the consumer with RocketMQ's default start, the end of the topic. */
+    void consumeFromLast(String topic) {
+        consume(PushOptions.of(version, topic).from(PushOptions.StartFrom.LAST));
+    }
+
+    private synchronized void consume(PushOptions options) {
         if (!isConsuming) {
             isConsuming = true;
             ScopedValue.where(RocketClient.DEFAULT_TIMING, true)
-                    .run(() -> client.pushConsumer(PushOptions.of(version, topic), this::record));
+                    .run(() -> client.pushConsumer(options, this::record));
         }
     }
 

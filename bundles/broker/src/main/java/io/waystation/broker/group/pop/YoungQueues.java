@@ -16,6 +16,9 @@ public final class YoungQueues {
      */
     private static final long YOUNG_BYTES = 4L << 30;
 
+    /** Set in a test broker, where the purge after one test must not move the start of the next. */
+    private static final boolean STAY_YOUNG = Boolean.getBoolean("waystation.queues.stayYoung");
+
     private YoungQueues() {}
 
     /**
@@ -23,6 +26,9 @@ public final class YoungQueues {
      * that has never had a message counts as young.
      */
     public static boolean isYoung(QueueIndex queue, StoreStatus store) {
+        if (STAY_YOUNG) {
+            return true;
+        }
         long first = queue.minOffset();
         // A queue that is first written after an unclean election begins with an offset gap.
         boolean isComplete = first == 0 || new QueueIndex.Hole(0, first).equals(queue.holeFrom(0));

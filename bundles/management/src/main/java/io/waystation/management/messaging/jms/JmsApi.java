@@ -131,8 +131,15 @@ public record JmsApi(JmsManagement jms) {
             route = "POST /jms/{kinds}/{name}/purge",
             action = "PURGE_JMS_MESSAGES",
             summary = "Deletes waiting messages")
-    Affected purge(Kinds kinds, String name, @Default("") String selector) {
-        return new Affected(jms.purge(kinds.kind, name, selector));
+    Affected purge(
+            Kinds kinds,
+            String name,
+            @Default("") String selector,
+            @Default("false") boolean temporary) {
+        return new Affected(
+                temporary
+                        ? jms.purgeTemporary(kinds.kind, name, selector)
+                        : jms.purge(kinds.kind, name, selector));
     }
 
     @Endpoint(

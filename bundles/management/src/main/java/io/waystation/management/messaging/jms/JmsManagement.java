@@ -36,6 +36,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Manages JMS destinations, subscriptions and transactions for one operator. Thread-safe. */
 public final class JmsManagement {
@@ -232,11 +233,33 @@ public final class JmsManagement {
      * consumer. Returns the number of deleted messages.
      */
     public long purge(DestinationKind kind, String name, String selector) {
+        return purge(kind, name, selector, () -> request(kind, name));
+    }
+
+    /** Like {@link #purge}, for a temporary destination. */
+    long purgeTemporary(DestinationKind kind, String name, String selector) {
+        JmsAddress.Kind temporary =
+                kind == DestinationKind.QUEUE
+                        ? JmsAddress.Kind.TEMPORARY_QUEUE
+                        : JmsAddress.Kind.TEMPORARY_TOPIC;
+        return purge(
+                kind,
+                name,
+                selector,
+                () ->
+                        new JmsFields()
+                                .with(
+                                        JmsField.DESTINATION,
+                                        new JmsAddress(temporary, validName(name))));
+    }
+
+    private long purge(
+            DestinationKind kind, String name, String selector, Supplier<JmsFields> request) {
         return context.on(Resource.destination(name))
                 .apply(
                         PURGE_JMS_MESSAGES,
                         change(kind, name, "selector=" + selector),
-                        () -> transfer(JmsCommand.PURGE, request(kind, name), selector));
+                        () -> transfer(JmsCommand.PURGE, request.get(), selector));
     }
 
     /** Moves matching messages to an existing queue, and returns their number. */

@@ -26,8 +26,6 @@ record InitialValues(Map<String, String> answers) {
     static final List<String> KEYS =
             List.of(ACCESS_KEY, SECRET_KEY, FAILURE_DETECTION, PUBLISHED_ADDRESS, TRUSTED_PROXIES);
 
-    private static final int ATTEMPTS_MAX = 5;
-
     List<String> given() {
         return KEYS.stream().filter(answers::containsKey).toList();
     }
@@ -70,26 +68,7 @@ record InitialValues(Map<String, String> answers) {
                     "group." + onlyGroup(operator) + ".publishedAddress", value(PUBLISHED_ADDRESS));
         }
         if (!changes.isEmpty()) {
-            configure(operator, changes);
-        }
-    }
-
-    /**
-     * A new cluster also changes its configuration itself, which then conflicts with this change.
-     */
-    private static void configure(ApiClient administrator, Map<String, String> changes) {
-        for (int attempt = 1; ; attempt++) {
-            long revision = administrator.get("/configuration").path("revision").asLong();
-            try {
-                JsonNode unused =
-                        administrator.post(
-                                "/configuration", Map.of("changes", changes, "seen", revision));
-                return;
-            } catch (ApiException e) {
-                if (!e.isConflict() || attempt == ATTEMPTS_MAX) {
-                    throw e;
-                }
-            }
+            operator.configure(changes);
         }
     }
 

@@ -1,0 +1,4 @@
+version: 1
+jmsPolicies:
+  - pattern: PAYMENTS
+    duplicateWindowMs: 600000
