@@ -131,7 +131,8 @@ final class DelayedDeliveryTest extends BrokerTest {
         emptyQueue(client);
         Producer producer = client.producer("P-" + group);
         Recalled recalled = sendAndRecall(producer, SOON_MS);
-        assertRecallRefused(() -> producer.recall(topic, recalled.handle()));
+        Recalled distant = sendAndRecall(producer, 3_600_000);
+        assertFalse(producer.recall(topic, distant.handle()).isEmpty(), "a recall is repeatable");
         String other =
                 producer.sendRecallable(
                         Outgoing.of(topic, "delivered").deliveredAt(recalled.dueMs() + 1));

@@ -16,6 +16,9 @@ public interface PendingCommands {
      */
     void recall(long deliverAtMs, long firstKey, Completion completion);
 
+    /** Like {@link #recall}, but completes without such a message until the delivery time. */
+    void recallIdempotently(long deliverAtMs, long firstKey, Completion completion);
+
     /**
      * Commits or rolls back a transaction. Refused with {@code OVER} if the transaction is already
      * resolved.

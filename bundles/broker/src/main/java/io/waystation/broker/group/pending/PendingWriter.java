@@ -101,7 +101,12 @@ public final class PendingWriter implements PendingCommands, GroupFeature {
 
     @Override
     public void recall(long deliverAtMs, long firstKey, Completion completion) {
-        dispatcher.post(() -> doRecall(deliverAtMs, firstKey, completion), completion);
+        dispatcher.post(() -> doRecall(deliverAtMs, firstKey, false, completion), completion);
+    }
+
+    @Override
+    public void recallIdempotently(long deliverAtMs, long firstKey, Completion completion) {
+        dispatcher.post(() -> doRecall(deliverAtMs, firstKey, true, completion), completion);
     }
 
     @Override
@@ -179,23 +184,26 @@ public final class PendingWriter implements PendingCommands, GroupFeature {
         }
     }
 
-    private void doRecall(long deliverAtMs, long firstKey, Completion completion) {
+    private void doRecall(
+            long deliverAtMs, long firstKey, boolean isIdempotent, Completion completion) {
         searches.add(
                 state.searchTimer(deliverAtMs, deliverAtMs, firstKey),
-                due -> finishRecall(due, completion),
+                due -> finishRecall(due, isIdempotent && deliverAtMs > clock.wallMs(), completion),
                 completion);
     }
 
-    private void finishRecall(@Nullable DueEntry due, Completion completion) {
-        if (due == null || overlay.isEnded(due.position())) {
+    private void finishRecall(@Nullable DueEntry due, boolean mayBeGone, Completion completion) {
+        if (due != null && !overlay.isEnded(due.position())) {
+            writeRecall(due);
+            pipeline.complete(completion);
+        } else if (mayBeGone) {
+            pipeline.completeAfterCommit(completion);
+        } else {
             completion.refused(
                     new Refusal(
                             Reason.OVER,
                             "no such scheduled message: it was already delivered or recalled"));
-            return;
         }
-        writeRecall(due);
-        pipeline.complete(completion);
     }
 
     private void doCancel(long deliverAtMs, long firstKey, Completion completion) {

@@ -2,6 +2,7 @@ package io.waystation.broker.remoting.admin;
 
 import io.waystation.broker.group.format.Names;
 import io.waystation.broker.group.format.TopicSettings;
+import io.waystation.broker.limits.ClientCompatibility;
 import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.consume.OffsetProcessor;
 import io.waystation.broker.remoting.session.ConsumerSession;
@@ -44,7 +45,7 @@ public final class BacklogProcessor {
         Collection<String> topics =
                 requestedTopic == null || requestedTopic.isEmpty()
                         ? topicsOf(header.consumerGroup())
-                        : List.of(context.topic(requestedTopic).name());
+                        : List.of(requested(request, requestedTopic));
         context.read(
                 channel,
                 request,
@@ -67,6 +68,11 @@ public final class BacklogProcessor {
                     channel.respond(
                             request.response(ResponseCode.SUCCESS).withBody(stats.encode()));
                 });
+    }
+
+    /** RocketMQ's tools also ask the broker groups that lack the topic, and expect no queues. */
+    private String requested(RemotingCommand request, String topic) {
+        return ClientCompatibility.isOwnClient(request) ? context.topic(topic).name() : topic;
     }
 
     /** Handles {@link io.waystation.wire.WaystationRequestCode#GET_BACKLOG}. */

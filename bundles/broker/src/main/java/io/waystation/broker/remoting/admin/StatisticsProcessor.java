@@ -2,6 +2,7 @@ package io.waystation.broker.remoting.admin;
 
 import io.waystation.broker.group.format.Names;
 import io.waystation.broker.group.format.TopicSettings;
+import io.waystation.broker.limits.ClientCompatibility;
 import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.session.ConsumerSession;
 import io.waystation.broker.remoting.session.Member;
@@ -128,7 +129,15 @@ public final class StatisticsProcessor {
     }
 
     public void consumersOfTopic(RemotingChannel channel, RemotingCommand request) {
-        TopicSettings topic = context.topic(TopicRequestHeader.decode(request).topic());
+        String name = TopicRequestHeader.decode(request).topic();
+        if (context.view().topic(name) == null && !ClientCompatibility.isOwnClient(request)) {
+            // As in RocketMQ, whose tools may ask a broker group that lacks the topic.
+            channel.respond(
+                    request.response(ResponseCode.SUCCESS)
+                            .withBody(NameList.groups(sessions.subscribers(name))));
+            return;
+        }
+        TopicSettings topic = context.topic(name);
         Set<String> groups = new TreeSet<>(sessions.subscribers(topic.name()));
         int[] ids = context.view().queues().ids(topic);
         for (String group : context.view().groupsWithOffsets()) {

@@ -4,6 +4,7 @@ import io.waystation.broker.group.command.Completion;
 import io.waystation.broker.group.command.Refusal;
 import io.waystation.broker.group.format.KeyHash;
 import io.waystation.broker.group.pending.PendingCommands;
+import io.waystation.broker.limits.ClientCompatibility;
 import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.Refusals;
 import io.waystation.wire.RemotingCommand;
@@ -32,10 +33,14 @@ public final class RecallProcessor {
                     ResponseCode.MESSAGE_ILLEGAL,
                     "the recall handle belongs to another topic or broker group");
         }
-        pendingCommands.recall(
-                handle.deliverAtMs(),
-                KeyHash.of(handle.topic(), handle.uniqueKey()),
-                new Recall(channel, request, handle));
+        long key = KeyHash.of(handle.topic(), handle.uniqueKey());
+        Recall recall = new Recall(channel, request, handle);
+        if (ClientCompatibility.isOwnClient(request)) {
+            pendingCommands.recall(handle.deliverAtMs(), key, recall);
+        } else {
+            // RocketMQ's applications can repeat a recall whose response was lost.
+            pendingCommands.recallIdempotently(handle.deliverAtMs(), key, recall);
+        }
     }
 
     private record Recall(RemotingChannel channel, RemotingCommand request, RecallHandle handle)
