@@ -4,6 +4,7 @@ import io.waystation.wire.CodedMessage;
 import io.waystation.wire.message.Deduplication;
 import io.waystation.wire.message.MessageFormatException;
 import io.waystation.wire.message.Names;
+import io.waystation.wire.message.Priority;
 import io.waystation.wire.message.PropertiesWriter;
 import io.waystation.wire.message.PropertyName;
 
@@ -112,6 +113,20 @@ public final class Message {
     }
 
     /**
+     * Returns a copy with a priority, which a priority topic uses as the queue number. POP
+     * consumers receive higher priorities first. One beyond the topic's last queue is stored in
+     * that queue. An ordering key takes precedence, and other topics ignore the priority.
+     *
+     * @throws IllegalArgumentException if the priority is negative
+     */
+    public Message withPriority(int priority) {
+        if (priority < 0) {
+            throw new IllegalArgumentException("a priority must not be negative: " + priority);
+        }
+        return with(Priority.PROPERTY, Integer.toString(priority));
+    }
+
+    /**
      * Returns a copy whose delivery is delayed by a RocketMQ delay level. The levels are 1 s, 5 s,
      * 10 s, 30 s, each minute from 1 to 10 min, 20 min, 30 min, 1 h and 2 h.
      *
@@ -208,7 +223,11 @@ public final class Message {
         if (compression != 0 || deduplicationKey() != null) {
             return true;
         }
-        return !properties.isEmpty() && (isScheduled() || isHalf() || Names.isRetryTopic(topic));
+        return !properties.isEmpty()
+                && (isScheduled()
+                        || isHalf()
+                        || properties.containsKey(Priority.PROPERTY)
+                        || Names.isRetryTopic(topic));
     }
 
     @Nullable String deduplicationKey() {

@@ -6,6 +6,7 @@ import io.waystation.wire.body.SubscriptionData;
 import io.waystation.wire.message.HostAddress;
 import io.waystation.wire.message.MessageProperties;
 import io.waystation.wire.message.OffsetMessageId;
+import io.waystation.wire.message.Priority;
 import io.waystation.wire.message.PropertyName;
 import io.waystation.wire.message.StoredMessage;
 import io.waystation.wire.message.SysFlag;
@@ -177,6 +178,11 @@ public final class ReceivedMessage {
 
     public @Nullable String tag() {
         return property(PropertyName.TAGS);
+    }
+
+    /** Returns the priority that the producer gave the message, or -1 for none. */
+    public int priority() {
+        return Priority.parse(property(Priority.PROPERTY));
     }
 
     public List<String> keys() {

@@ -40,8 +40,6 @@ public sealed interface ImportItem {
     }
 
     record Topic(TopicConfig config) implements ImportItem {
-        static final String MESSAGE_TYPE = "message.type";
-
         @Override
         public Kind kind() {
             return Kind.TOPIC;
@@ -54,7 +52,7 @@ public sealed interface ImportItem {
 
         @Override
         public String detail() {
-            String type = config.attributes().get(MESSAGE_TYPE);
+            String type = config.attributes().get(TopicConfig.MESSAGE_TYPE);
             return "%s read and %s write queues, perm %s"
                             .formatted(
                                     config.readQueueNums(), config.writeQueueNums(), config.perm())

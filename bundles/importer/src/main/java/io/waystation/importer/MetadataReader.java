@@ -133,7 +133,7 @@ public record MetadataReader(ImportPlan plan) {
                     "perm " + source.perm() + ": only the read and write bits are imported");
         }
         for (Map.Entry<String, String> attribute : source.attributes().entrySet()) {
-            if (attribute.getKey().equals(ImportItem.Topic.MESSAGE_TYPE)) {
+            if (attribute.getKey().equals(TopicConfig.MESSAGE_TYPE)) {
                 topic = topic.with(attribute.getKey(), attribute.getValue());
             } else if (!IMPLIED_ATTRIBUTES.entrySet().contains(attribute)) {
                 unsupported(Kind.TOPIC, name, "attribute " + attribute);

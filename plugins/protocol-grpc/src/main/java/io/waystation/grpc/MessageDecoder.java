@@ -13,6 +13,8 @@ import io.waystation.spi.protocol.topic.TopicMessage.Compression;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.InflaterInputStream;
 
@@ -54,7 +56,20 @@ final class MessageDecoder {
                         ? Times.toMs(system.getBornTimestamp())
                         : System.currentTimeMillis(),
                 system.getTraceContext(),
-                message.getUserPropertiesMap());
+                properties(message));
+    }
+
+    private static Map<String, String> properties(Message message) {
+        SystemProperties system = message.getSystemProperties();
+        if (!system.hasPriority()) {
+            return message.getUserPropertiesMap();
+        }
+        if (system.getPriority() < 0) {
+            throw new RefusedException(Code.BAD_REQUEST, "the priority is negative");
+        }
+        Map<String, String> properties = new LinkedHashMap<>(message.getUserPropertiesMap());
+        properties.put(TopicMessage.PRIORITY, Integer.toString(system.getPriority()));
+        return properties;
     }
 
     /** Returns the size of the bodies that were decompressed so far. */
@@ -72,6 +87,8 @@ final class MessageDecoder {
                             system.hasDeliveryTimestamp()
                                     ? null
                                     : "a delayed message needs a delivery time";
+                    case PRIORITY ->
+                            system.hasPriority() ? null : "a priority message needs a priority";
                     case TRANSACTION ->
                             hasGroup || system.hasDeliveryTimestamp()
                                     ? "a transactional message cannot have a message group or a"
@@ -80,7 +97,7 @@ final class MessageDecoder {
                     default ->
                             throw new RefusedException(
                                     Code.UNSUPPORTED,
-                                    "the message's type must be NORMAL, FIFO, DELAY or"
+                                    "the message's type must be NORMAL, FIFO, DELAY, PRIORITY or"
                                             + " TRANSACTION");
                 };
         if (conflict != null) {

@@ -15,6 +15,8 @@ import io.waystation.spi.protocol.topic.TransactionCheck;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.Map;
 
 /** Converts stored messages for one client. Not thread-safe. */
 final class MessageEncoder {
@@ -81,6 +83,12 @@ final class MessageEncoder {
         if (message.deliverAtMs() != 0) {
             system.setDeliveryTimestamp(Times.timestamp(message.deliverAtMs()));
         }
+        Map<String, String> properties = message.properties();
+        if (message.priority() >= 0) {
+            system.setPriority(message.priority());
+            properties = new LinkedHashMap<>(properties);
+            properties.remove(TopicMessage.PRIORITY);
+        }
         Body body = Body.of(message, language);
         system.setBodyEncoding(body.encoding())
                 .setBodyDigest(
@@ -88,7 +96,7 @@ final class MessageEncoder {
         return Message.newBuilder()
                 .setTopic(topic)
                 .setSystemProperties(system)
-                .putAllUserProperties(message.properties())
+                .putAllUserProperties(properties)
                 .setBody(body.bytes())
                 .build();
     }
@@ -107,6 +115,9 @@ final class MessageEncoder {
         if (!message.messageGroup().isEmpty()) {
             return MessageType.FIFO;
         }
-        return message.deliverAtMs() != 0 ? MessageType.DELAY : MessageType.NORMAL;
+        if (message.deliverAtMs() != 0) {
+            return MessageType.DELAY;
+        }
+        return message.priority() >= 0 ? MessageType.PRIORITY : MessageType.NORMAL;
     }
 }

@@ -34,7 +34,8 @@ final class RouteCalls {
                     MessageType.NORMAL,
                     MessageType.FIFO,
                     MessageType.DELAY,
-                    MessageType.TRANSACTION);
+                    MessageType.TRANSACTION,
+                    MessageType.PRIORITY);
 
     private RouteCalls() {}
 

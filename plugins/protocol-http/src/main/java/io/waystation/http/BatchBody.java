@@ -34,6 +34,7 @@ final class BatchBody {
                     "tag",
                     "keys",
                     "orderingKey",
+                    "priority",
                     "delaySeconds",
                     "deduplicationKey",
                     "properties");
@@ -79,6 +80,8 @@ final class BatchBody {
         }
         Map<String, String> properties = properties(entry.path("properties"));
         Outgoing.putIfSet(properties, Outgoing.DEDUPLICATION_KEY, field(entry, "deduplicationKey"));
+        Outgoing.putPriority(
+                properties, entry.has("priority") ? entry.get("priority").toString() : "");
         Outgoing.putIfSet(properties, Outgoing.CONTENT_TYPE, field(entry, "contentType"));
         Outgoing.putIfSet(properties, Outgoing.CONTENT_ENCODING, field(entry, "contentEncoding"));
         return new Outgoing(

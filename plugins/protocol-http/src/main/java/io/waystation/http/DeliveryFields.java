@@ -38,6 +38,9 @@ final class DeliveryFields {
         fields.put("tag", message.tag());
         fields.put("keys", message.keys());
         fields.put("orderingKey", message.messageGroup());
+        if (message.priority() >= 0) {
+            fields.put("priority", message.priority());
+        }
         fields.put("properties", message.properties());
         Optional.ofNullable(message.properties().get(Outgoing.CONTENT_TYPE))
                 .ifPresent(type -> fields.put("contentType", type));

@@ -43,6 +43,13 @@ record Outgoing(
         }
     }
 
+    static void putPriority(Map<String, String> properties, String priority) {
+        if (!priority.matches("[0-9]{0,9}")) {
+            throw Request.invalid("priority must be a whole number from 0 to 999999999");
+        }
+        putIfSet(properties, TopicMessage.PRIORITY, priority);
+    }
+
     TopicMessage toMessage(String topic, boolean hasDuplicateWindow) {
         long nowMs = System.currentTimeMillis();
         return new TopicMessage(

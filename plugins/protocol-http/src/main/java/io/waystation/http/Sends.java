@@ -26,6 +26,7 @@ record Sends(TopicProducer producer, String topic) {
         Map<String, String> properties = request.takePrefixed("property.");
         Outgoing.putIfSet(
                 properties, Outgoing.DEDUPLICATION_KEY, request.take("deduplicationKey", ""));
+        Outgoing.putPriority(properties, request.take("priority", ""));
         if (!request.header("Content-Type").equals(FORM_TYPE)) {
             copyHeader(request, "Content-Type", Outgoing.CONTENT_TYPE, properties);
         }
@@ -40,7 +41,8 @@ record Sends(TopicProducer producer, String topic) {
                         request.takeNumber("delaySeconds", 0, 0, Outgoing.DELAY_SECONDS_MAX),
                         properties);
         request.requireNoOther(
-                "tag, key, orderingKey, delaySeconds, deduplicationKey and property.NAME");
+                "tag, key, orderingKey, priority, delaySeconds, deduplicationKey and"
+                    + " property.NAME");
         return send(outgoing.toMessage(topic, producer.hasDuplicateWindow(topic)))
                 .thenApply(Response::ok);
     }

@@ -83,6 +83,7 @@ final class Deployment implements AutoCloseable {
                                 "enableRetryTopicV2=true",
                                 "enableSingleTopicRegister=true",
                                 "mappedFileSizeConsumeQueue=6000",
+                                "recallMessageEnable=true",
                                 "reviveQueueNum=1",
                                 "timerGetMessageThreadNum=1",
                                 "timerPutMessageThreadNum=1",

@@ -123,8 +123,7 @@ final class PopReceiver implements Receiver {
         return future;
     }
 
-    private static final class PopFuture extends CompletableFuture<PopResult>
-            implements PopCallback {
+    static final class PopFuture extends CompletableFuture<PopResult> implements PopCallback {
         @Override
         public void onSuccess(PopResult result) {
             complete(result);

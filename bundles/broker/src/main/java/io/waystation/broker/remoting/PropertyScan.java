@@ -3,6 +3,7 @@ package io.waystation.broker.remoting;
 import io.waystation.broker.group.format.KeyHash;
 import io.waystation.spi.log.MessageEntry;
 import io.waystation.wire.message.Deduplication;
+import io.waystation.wire.message.Priority;
 import io.waystation.wire.message.PropertyName;
 
 import org.jspecify.annotations.Nullable;
@@ -45,11 +46,9 @@ public final class PropertyScan {
     private final Value startDeliverTime = new Value(START_DELIVER_TIME);
     private final Value receipt = new Value(PropertyName.POP_CK);
     private final Value cancelledKey = new Value(CANCELLED_KEY);
-    private final Value[] ignored = {
-        new Value("__LITE_TOPIC"),
-        new Value("_SYS_MSG_PRIORITY_"),
-        new Value("INNER_MULTI_DISPATCH")
-    };
+    private final Value priority = new Value(Priority.PROPERTY);
+    private final Value orderingKey = new Value(PropertyName.SHARDING_KEY);
+    private final Value[] ignored = {new Value("__LITE_TOPIC"), new Value("INNER_MULTI_DISPATCH")};
     private final Value[] deduplication = {
         new Value(Deduplication.KEY), new Value(Deduplication.ARTEMIS_KEY)
     };
@@ -72,7 +71,8 @@ public final class PropertyScan {
         cancelledKey,
         ignored[0],
         ignored[1],
-        ignored[2],
+        priority,
+        orderingKey,
         deduplication[0],
         deduplication[1]
     };
@@ -280,6 +280,14 @@ public final class PropertyScan {
     /** Returns the name of a property on which only RocketMQ acts, or null if there is none. */
     public @Nullable String ignoredProperty() {
         return firstName(ignored);
+    }
+
+    public boolean hasPriority() {
+        return priority.isPresent();
+    }
+
+    public boolean hasOrderingKey() {
+        return orderingKey.isPresent();
     }
 
     /** Returns the name of the property that has a deduplication key, or null if there is none. */

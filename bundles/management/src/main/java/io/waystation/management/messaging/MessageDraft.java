@@ -3,6 +3,7 @@ package io.waystation.management.messaging;
 import io.waystation.client.Message;
 import io.waystation.client.ReceivedMessage;
 import io.waystation.wire.message.Names;
+import io.waystation.wire.message.Priority;
 import io.waystation.wire.message.PropertyName;
 
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,9 @@ public record MessageDraft(
         List<String> keys,
         Map<String, String> properties,
         @Nullable String body) {
+
+    /** The name of the property that holds the priority. */
+    public static final String PRIORITY = Priority.PROPERTY;
 
     public MessageDraft {
         keys = List.copyOf(keys);
@@ -75,6 +79,11 @@ public record MessageDraft(
      */
     public Message withBodyOf(ReceivedMessage stored) {
         return message(new byte[0]).withBodyOf(stored);
+    }
+
+    /** Returns the priority among the properties, or -1 for none. */
+    public int priority() {
+        return Priority.parse(properties.get(PRIORITY));
     }
 
     /** Returns a summary for the audit log, without the body. */

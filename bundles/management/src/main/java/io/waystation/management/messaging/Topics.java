@@ -425,6 +425,7 @@ public final class Topics {
                         | (topic.writable() ? QueueData.PERM_WRITE : 0);
         return stored.withQueues(topic.readQueues(), topic.writeQueues())
                 .withAccess(perm, topic.ordered())
+                .withPriority(topic.priority())
                 .with(TopicConfig.LOCAL_FIRST, Boolean.toString(topic.localFirst()))
                 .with(
                         Deduplication.WINDOW_ATTRIBUTE,

@@ -34,8 +34,11 @@ public record TopicsApi(Topics topics) {
             summary = "Creates a topic in broker groups (default: all except weaker ones)",
             lenient = true)
     Topic create(
-            @Default("") String name, @Default("8") int queues, @Default("") Set<String> groups) {
-        Topic topic = new Topic(name, queues, queues, true, true, false, false);
+            @Default("") String name,
+            @Default("8") int queues,
+            @Default("") Set<String> groups,
+            @Default("false") boolean priority) {
+        Topic topic = new Topic(name, queues, queues, true, true, false, false, 0, priority);
         topics.create(topic, groups);
         return topic;
     }
@@ -69,7 +72,8 @@ public record TopicsApi(Topics topics) {
             @Nullable Boolean readable,
             @Nullable Boolean writable,
             @Nullable Boolean ordered,
-            @Nullable Integer duplicateWindowSeconds) {
+            @Nullable Integer duplicateWindowSeconds,
+            @Nullable Boolean priority) {
         return topics.change(
                 name,
                 own ->
@@ -82,6 +86,7 @@ public record TopicsApi(Topics topics) {
                                 Objects.requireNonNullElse(ordered, own.ordered()),
                                 own.localFirst(),
                                 Objects.requireNonNullElse(
-                                        duplicateWindowSeconds, own.duplicateWindowSeconds())));
+                                        duplicateWindowSeconds, own.duplicateWindowSeconds()),
+                                Objects.requireNonNullElse(priority, own.priority())));
     }
 }

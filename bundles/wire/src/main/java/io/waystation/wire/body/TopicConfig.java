@@ -1,5 +1,7 @@
 package io.waystation.wire.body;
 
+import io.waystation.wire.message.Priority;
+
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,6 +17,9 @@ public final class TopicConfig {
      * The boolean attribute that makes clients write and read in their own zone whenever possible.
      */
     public static final String LOCAL_FIRST = "local.first";
+
+    /** The attribute with the type of the topic's messages, such as {@code FIFO}. */
+    public static final String MESSAGE_TYPE = "message.type";
 
     private static final String TABLE = "topicConfigTable";
 
@@ -154,5 +159,17 @@ public final class TopicConfig {
 
     public Map<String, String> attributes() {
         return attributes;
+    }
+
+    /** Returns whether this is a {@linkplain Priority priority} topic. */
+    public boolean isPriority() {
+        return Priority.TOPIC_TYPE.equals(attributes().get(MESSAGE_TYPE));
+    }
+
+    /** Returns this as a priority topic, or as a normal one if it is one now. */
+    public TopicConfig withPriority(boolean isOn) {
+        return isOn == isPriority()
+                ? this
+                : with(MESSAGE_TYPE, isOn ? Priority.TOPIC_TYPE : "NORMAL");
     }
 }

@@ -134,6 +134,17 @@ final class JavaClientTest {
     }
 
     @Test
+    void deliversThePriorityOfAMessage() throws Exception {
+        producer.send(message(topic, "a").setPriority(3).build());
+        consume(FilterExpression.SUB_ALL, FilterExpression.SUB_ALL);
+        assertDelivered(List.of("a"));
+        for (MessageView message : List.of(polled.getFirst(), pushed.getFirst())) {
+            assertEquals(Optional.of(3), message.getPriority());
+            assertEquals(Map.of(), message.getProperties());
+        }
+    }
+
+    @Test
     void deliversDelayedMessagesUnlessRecalled() throws Exception {
         consume();
         long dueMs = System.currentTimeMillis() + 6_000;

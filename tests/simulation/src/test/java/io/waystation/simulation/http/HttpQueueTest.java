@@ -58,6 +58,19 @@ final class HttpQueueTest {
     }
 
     @Test
+    void aPriorityTopicDeliversTheHighestPriorityFirst() throws Exception {
+        node.createTopic("urgent", 3);
+        node.administrator().post("/topics/urgent", Map.of("priority", true));
+        http.post("/topics/urgent/batch", batch("{'body':'none'},{'body':'low','priority':1}"));
+        http.post("/topics/urgent/messages?priority=7", "high");
+
+        JsonNode received = http.post("/topics/urgent/groups/g/receive?max=32");
+
+        assertEquals(List.of("high", "low", "none"), received.findValuesAsText("body"));
+        assertEquals(List.of("7", "1"), received.findValuesAsText("priority"));
+    }
+
+    @Test
     void aBatchKeepsTheOrderOfAnOrderingKeyAndAllAttributes() throws Exception {
         List<String> numbers = IntStream.range(0, 31).mapToObj(Integer::toString).toList();
         String entries =
@@ -97,6 +110,8 @@ final class HttpQueueTest {
                 "{'body':'a','delaySeconds':-1}",
                 "{'body':'a','delaySeconds':1.5}",
                 "{'body':'a','delaySeconds':2000000000}",
+                "{'body':'a','priority':-1}",
+                "{'body':'a','priority':'1'}",
                 "{'body':'a','properties':[]}",
                 "{'body':'a','properties':{'TAGS':'t'}}",
                 "{'body':'a','properties':{'n':1}}",

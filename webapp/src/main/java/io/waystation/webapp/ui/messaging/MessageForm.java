@@ -1,6 +1,7 @@
 package io.waystation.webapp.ui.messaging;
 
 import com.vaadin.flow.component.formlayout.FormLayout;
+import com.vaadin.flow.component.textfield.IntegerField;
 import com.vaadin.flow.component.textfield.TextArea;
 import com.vaadin.flow.component.textfield.TextField;
 
@@ -22,6 +23,7 @@ final class MessageForm {
     private final TextField topic = new TextField();
     private final TextField tag = new TextField();
     private final TextField keys = new TextField();
+    private final IntegerField priority = new IntegerField();
     private final TextArea properties = new TextArea();
     private final TextArea body = new TextArea();
     private final String original;
@@ -49,7 +51,15 @@ final class MessageForm {
         properties.setId("send-properties");
         properties.setLabel(view.getTranslation("messages.properties"));
         properties.setHelperText(view.getTranslation("messages.propertiesHelp"));
-        properties.setValue(lines(draft.properties()));
+        Map<String, String> others = new TreeMap<>(draft.properties());
+        priority.setId("send-priority");
+        priority.setLabel(view.getTranslation("messages.priority"));
+        priority.setHelperText(view.getTranslation("messages.priorityHelp"));
+        if (draft.priority() >= 0) {
+            priority.setValue(draft.priority());
+            others.remove(MessageDraft.PRIORITY);
+        }
+        properties.setValue(lines(others));
         body.setId("send-body");
         body.setLabel(view.getTranslation("messages.body"));
         body.setMaxHeight("12rem");
@@ -71,9 +81,9 @@ final class MessageForm {
      * @param send sends the draft and returns the new message's id
      */
     void open(String title, Function<MessageDraft, String> send) {
-        FormLayout names = new FormLayout(topic, keys, tag);
+        FormLayout names = new FormLayout(topic, keys, tag, priority);
         names.setResponsiveSteps(
-                new FormLayout.ResponsiveStep("0", 1), new FormLayout.ResponsiveStep("30rem", 3));
+                new FormLayout.ResponsiveStep("0", 1), new FormLayout.ResponsiveStep("30rem", 4));
         new Form(view, title)
                 .wide()
                 .with(names, properties, body)
@@ -83,6 +93,10 @@ final class MessageForm {
                         () -> Topic.isValidName(topic.getValue().strip()),
                         "field.name",
                         Topic.NAME_CHARS_MAX)
+                .check(
+                        priority,
+                        () -> priority.isEmpty() || priority.getValue() >= 0,
+                        "messages.priorityHelp")
                 .check(
                         properties,
                         () ->
@@ -127,6 +141,8 @@ final class MessageForm {
                             parsed.put(
                                     line.substring(0, at).strip(), line.substring(at + 1).strip());
                         });
+        priority.getOptionalValue()
+                .ifPresent(value -> parsed.put(MessageDraft.PRIORITY, value.toString()));
         return parsed;
     }
 }

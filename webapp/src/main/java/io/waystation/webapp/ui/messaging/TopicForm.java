@@ -32,6 +32,7 @@ final class TopicForm {
     private final Checkbox writable;
     private final Checkbox drained;
     private final Checkbox localFirst;
+    private final Checkbox priority;
     private final IntegerField duplicateWindow;
 
     TopicForm(ConsoleView view) {
@@ -46,6 +47,8 @@ final class TopicForm {
         drained = new Checkbox(view.getTranslation("topics.drained"));
         drained.setId("topic-drained");
         localFirst = new Checkbox(view.getTranslation("topics.localFirst"));
+        priority = new Checkbox(view.getTranslation("topics.priority"));
+        priority.setId("topic-priority");
         duplicateWindow = new IntegerField(view.getTranslation("topics.duplicateWindow"));
         duplicateWindow.setId("topic-duplicate-window");
         duplicateWindow.setValue(0);
@@ -75,6 +78,7 @@ final class TopicForm {
         readable.setValue(current.readable());
         writable.setValue(current.writable());
         localFirst.setValue(current.localFirst());
+        priority.setValue(current.priority());
         duplicateWindow.setValue(current.duplicateWindowSeconds());
         form("topics.change")
                 .open(
@@ -149,7 +153,15 @@ final class TopicForm {
 
     private Form form(String titleKey) {
         return new Form(view, view.getTranslation(titleKey))
-                .with(name, queues, duplicateWindow, readable, writable, drained, localFirst)
+                .with(
+                        name,
+                        queues,
+                        duplicateWindow,
+                        readable,
+                        writable,
+                        drained,
+                        localFirst,
+                        priority)
                 .requireRange(queues, 1, Topics.QUEUES_MAX)
                 .requireRange(duplicateWindow, 0, Topic.DUPLICATE_WINDOW_SECONDS_MAX);
     }
@@ -164,7 +176,8 @@ final class TopicForm {
                 writable.getValue(),
                 isOrdered,
                 localFirst.getValue(),
-                duplicateWindow.getValue());
+                duplicateWindow.getValue(),
+                priority.getValue());
     }
 
     private Topics topics() {

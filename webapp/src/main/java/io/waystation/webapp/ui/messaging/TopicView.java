@@ -252,6 +252,10 @@ public final class TopicView extends DetailView<TopicView.Data> {
         if (windowSeconds > 0) {
             rows.add(limits.own("topics.duplicateWindow", Formats.number(windowSeconds)));
         }
+        if (data.settings.priority()) {
+            int highest = Math.max(1, data.settings.writeQueues()) - 1;
+            rows.add(limits.own("topics.highestPriority", Formats.number(highest)));
+        }
         limits.show(rows, data.rates);
     }
 

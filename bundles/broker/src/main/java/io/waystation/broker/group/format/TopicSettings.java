@@ -48,6 +48,9 @@ public record TopicSettings(
     /** These bits of the permissions hold the message type. Earlier releases ignore them. */
     public static final int MESSAGE_TYPE = 0xF00;
 
+    /** The message type of a priority topic, and of its POP retry topics. Feature level 6. */
+    public static final int PRIORITY_TYPE = 0x700;
+
     /** These bits of the permissions hold the duplicate window in seconds. Feature level 5. */
     public static final int DUPLICATE_WINDOW = 0x7FFF_0000;
 
@@ -77,6 +80,10 @@ public record TopicSettings(
     /** Returns the time within which a repeated send is not stored again; 0 if it always is. */
     public int duplicateWindowSeconds() {
         return Integer.compress(permissions, DUPLICATE_WINDOW);
+    }
+
+    public boolean isPriority() {
+        return (permissions & MESSAGE_TYPE) == PRIORITY_TYPE;
     }
 
     public boolean isLocalFirst() {

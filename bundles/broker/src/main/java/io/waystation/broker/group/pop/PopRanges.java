@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -114,6 +115,12 @@ final class PopRanges {
             if (retryTopic != null) {
                 retries.addAll(sources(parameters.group(), retryTopic, true));
             }
+        }
+        if (topic.isPriority() && !parameters.isOrdered()) {
+            // Within one priority the retries come first, because they are older.
+            retries.addAll(own);
+            retries.sort(Comparator.comparingInt(Source::queueId).reversed());
+            return retries;
         }
         if (retries.isEmpty()) {
             return own;

@@ -48,6 +48,14 @@ public abstract class SendCommand implements Completion {
         return queueId;
     }
 
+    /**
+     * Returns whether the sender means its queue id. Otherwise a priority topic stores a message
+     * without a priority in its lowest queue.
+     */
+    protected boolean hasChosenQueue() {
+        return queueId != ANY_QUEUE;
+    }
+
     public final List<MessageDraft> messages() {
         return messages;
     }

@@ -147,29 +147,46 @@ public final class SendWriter implements GroupFeature {
             return;
         }
         WritableTopic topic = overlay.open(command.topic());
-        TopicSettings created = null;
-        if (topic == null) {
-            created = topics.forFirstSend(command.topic(), command.topicQueues());
-            topic = created == null ? null : new WritableTopic(created);
+        boolean isNew = topic == null;
+        TopicSettings changed = neededSettings(command, topic);
+        if (changed != null) {
+            topic = new WritableTopic(changed);
         }
         Refusal refusal = validate(command, topic);
-        if (refusal == null && created != null) {
-            refusal = topics.checkNewTopic(created.name());
+        if (refusal == null && isNew) {
+            refusal = topics.checkNewTopic(command.topic());
         }
         if (topic == null || refusal != null) {
             command.refused(refusal == null ? unknown(command) : refusal);
             return;
         }
-        if (created != null) {
-            topics.write(batch, created, false);
+        if (changed != null) {
+            topics.write(batch, changed, false);
         }
         put(command, topic, batch);
         command.effect().write(batch);
         pipeline.complete(command);
     }
 
+    /** Returns the settings with which a send creates or changes its topic, or null for none. */
+    private @Nullable TopicSettings neededSettings(
+            SendCommand command, @Nullable WritableTopic existing) {
+        TopicSettings settings =
+                existing == null
+                        ? topics.forFirstSend(command.topic(), command.topicQueues())
+                        : existing.settings();
+        if (settings == null) {
+            return null;
+        }
+        TopicSettings needed = PriorityQueues.withRetryQueues(settings, overlay);
+        return existing != null && needed.equals(settings) ? null : needed;
+    }
+
     private void put(SendCommand command, WritableTopic topic, BatchBuilder batch) {
-        int queueId = command.queueId();
+        int queueId =
+                topic.settings().isPriority()
+                        ? PriorityQueues.queueId(command, topic.settings())
+                        : command.queueId();
         if (queueId < 0) {
             queueId = random.nextInt(topic.settings().targetQueues());
         }

@@ -22,6 +22,7 @@ import io.waystation.wire.ResponseCode;
 import io.waystation.wire.WireException;
 import io.waystation.wire.body.ConsumerData;
 import io.waystation.wire.body.TextTable;
+import io.waystation.wire.message.Priority;
 import io.waystation.wire.message.PropertiesWriter;
 import io.waystation.wire.message.PropertyName;
 import io.waystation.wire.message.StoredMessage;
@@ -221,7 +222,7 @@ public final class DeadLetterProcessor {
     private final class Batch {
         private final String group;
         private final @Nullable ConsumerData heartbeat;
-        private final Map<String, Share> copies = new LinkedHashMap<>();
+        private final Map<Target, Share> copies = new LinkedHashMap<>();
         private final Map<String, Integer> outcomes = new LinkedHashMap<>();
         private long next;
 
@@ -270,9 +271,20 @@ public final class DeadLetterProcessor {
             }
             Share share =
                     copies.computeIfAbsent(
-                            target, _ -> new Share(new ArrayList<>(), new OffsetRanges()));
+                            new Target(target, priorityOf(letter, origin)),
+                            _ -> new Share(new ArrayList<>(), new OffsetRanges()));
             share.drafts.add(RetryDraft.of(letter, target, properties, 0));
             share.offsets.add(offset, offset + 1);
+        }
+
+        /** A send goes to one queue, so each priority needs its own. */
+        private int priorityOf(StoredMessage letter, String origin) {
+            TopicSettings topic = context.view().topic(origin);
+            return topic != null
+                            && topic.isPriority()
+                            && letter.property(PropertyName.SHARDING_KEY) == null
+                    ? Math.min(Priority.parse(letter.property(Priority.PROPERTY)), topic.queues())
+                    : Priority.NONE;
         }
 
         Map<String, String> result() {
@@ -298,8 +310,8 @@ public final class DeadLetterProcessor {
                                 }
                             });
             copies.forEach(
-                    (topic, share) -> {
-                        SendCommand send = new OrderedCopies(topic, share.drafts, stored);
+                    (target, share) -> {
+                        SendCommand send = new OrderedCopies(target.topic, share.drafts, stored);
                         if (marks != null) {
                             send.setEffect(log.marking(marks, share.offsets));
                         }
@@ -308,6 +320,8 @@ public final class DeadLetterProcessor {
         }
     }
 
-    /** The copies for one retry topic, and the offsets of their dead letters. */
+    private record Target(String topic, int priority) {}
+
+    /** The copies for one target, and the offsets of their dead letters. */
     private record Share(List<MessageDraft> drafts, OffsetRanges offsets) {}
 }

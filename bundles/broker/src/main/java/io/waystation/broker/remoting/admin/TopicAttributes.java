@@ -7,6 +7,7 @@ import io.waystation.wire.ResponseCode;
 import io.waystation.wire.WireException;
 import io.waystation.wire.body.TopicConfig;
 import io.waystation.wire.message.Deduplication;
+import io.waystation.wire.message.Priority;
 
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +21,7 @@ import java.util.Objects;
  * in the topic's settings.
  */
 final class TopicAttributes {
-    private static final String MESSAGE_TYPE = "message.type";
+    private static final String MESSAGE_TYPE = TopicConfig.MESSAGE_TYPE;
     private static final int TYPE_SHIFT = Integer.numberOfTrailingZeros(TopicSettings.MESSAGE_TYPE);
 
     /**
@@ -28,7 +29,15 @@ final class TopicAttributes {
      * disk format.
      */
     private static final List<String> TYPES =
-            List.of("", "UNSPECIFIED", "NORMAL", "FIFO", "DELAY", "TRANSACTION", "MIXED");
+            List.of(
+                    "",
+                    "UNSPECIFIED",
+                    "NORMAL",
+                    "FIFO",
+                    "DELAY",
+                    "TRANSACTION",
+                    "MIXED",
+                    Priority.TOPIC_TYPE);
 
     private TopicAttributes() {}
 
@@ -57,7 +66,7 @@ final class TopicAttributes {
                         localFirst =
                                 change.getValue().equals("true") ? TopicSettings.LOCAL_FIRST : 0;
                 case "-" + TopicConfig.LOCAL_FIRST -> localFirst = 0;
-                case "+" + MESSAGE_TYPE -> type = typeBits(change.getValue());
+                case "+" + MESSAGE_TYPE -> type = typeBits(change.getValue(), features);
                 case "-" + MESSAGE_TYPE -> type = 0;
                 case "+" + Deduplication.WINDOW_ATTRIBUTE ->
                         window = windowBits(change.getValue(), features);
@@ -104,12 +113,17 @@ final class TopicAttributes {
         return Integer.expand(seconds, TopicSettings.DUPLICATE_WINDOW);
     }
 
-    private static int typeBits(String name) {
+    private static int typeBits(String name, ClusterFeatures features) {
         int type = TYPES.indexOf(name);
         if (type < 1) {
             throw new WireException(
                     ResponseCode.INVALID_PARAMETER,
                     MESSAGE_TYPE + " must be one of " + TYPES.subList(1, TYPES.size()));
+        }
+        if (name.equals(Priority.TOPIC_TYPE) && !features.isEnabled(FeatureLevel.V6)) {
+            throw new WireException(
+                    ResponseCode.INVALID_PARAMETER,
+                    features.refusal(FeatureLevel.V6, "A priority topic"));
         }
         return type << TYPE_SHIFT;
     }

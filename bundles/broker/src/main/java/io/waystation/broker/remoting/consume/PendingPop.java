@@ -37,6 +37,7 @@ import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 
 /** A POP request that is waiting for its response. Used by one thread at a time. */
 final class PendingPop extends PopCommand {
@@ -54,10 +55,10 @@ final class PendingPop extends PopCommand {
     private final Map<Queue, List<Long>> offsets = new LinkedHashMap<>();
 
     /**
-     * The messages read from a retry topic. Each is rewritten to include its POP receipt once the
-     * pop time, which is part of the receipt, is known.
+     * The messages from the first retry on, in the order in which they were read. A retry is
+     * rewritten to include its POP receipt once the pop time, which is part of it, is known.
      */
-    private final List<Retried> retried = new ArrayList<>();
+    private final List<Supplier<ByteBuffer>> deferred = new ArrayList<>();
 
     private final StringBuilder attemptsBefore = new StringBuilder();
     private ByteBuf body = Unpooled.EMPTY_BUFFER;
@@ -175,12 +176,15 @@ final class PendingPop extends PopCommand {
                     .append(queue.retryMark())
                     .append(" qo" + place.queueId() + "%" + place.offset() + " " + attempts);
         }
-        if (place.isRetry()) {
-            ByteBuffer copy = ByteBuffer.allocate(message.remaining()).put(message).flip();
-            retried.add(new Retried(queue, new StoredMessage().wrap(copy, 0)));
+        if (!place.isRetry() && deferred.isEmpty()) {
+            write(message);
             return;
         }
-        write(message);
+        ByteBuffer copy = ByteBuffer.allocate(message.remaining()).put(message).flip();
+        deferred.add(
+                place.isRetry()
+                        ? () -> rewritten(new Retried(queue, new StoredMessage().wrap(copy, 0)))
+                        : () -> copy);
     }
 
     private void write(ByteBuffer message) {
@@ -243,7 +247,7 @@ final class PendingPop extends PopCommand {
         Traffic traffic = origin.context.traffic();
         traffic.read(parameters().topic(), parameters().group(), messages, takenBytes);
         traffic.zones().read(origin.channel, origin.request, parameters().topic(), messages);
-        retried.forEach(each -> write(rewritten(each)));
+        deferred.forEach(each -> write(each.get()));
         RemotingCommand response = response(ResponseCode.SUCCESS, popTimeMs(), remaining());
         List<PopResponseHeader.Offsets> queues = new ArrayList<>();
         offsets.forEach(

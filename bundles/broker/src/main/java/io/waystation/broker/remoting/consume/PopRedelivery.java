@@ -7,6 +7,7 @@ import io.waystation.broker.group.format.ConsumerGroupSettings;
 import io.waystation.broker.group.format.MessageDraft;
 import io.waystation.broker.group.format.Names;
 import io.waystation.broker.group.format.PopReceipt;
+import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.metadata.OffsetCommands;
 import io.waystation.broker.group.pop.PopCommands;
 import io.waystation.broker.group.pop.PopExpired;
@@ -128,7 +129,15 @@ public final class PopRedelivery {
         String topic = isDead ? Names.deadLetterTopic(group) : retryTopic(group, stored.topic());
         int times = stored.reconsumeTimes() + (expired.isAttempt() ? 1 : 0);
         MessageDraft draft = RetryDraft.of(stored, topic, properties, times);
-        return new Replacement(expired.receipt(), topic, isDead ? 0 : SendCommand.ANY_QUEUE, draft);
+        return new Replacement(expired.receipt(), topic, isDead ? 0 : retryQueueId(stored), draft);
+    }
+
+    /** A retry keeps its priority, which is its queue even if it has no such property. */
+    private int retryQueueId(StoredMessage stored) {
+        TopicSettings topic = context.view().topic(stored.topic());
+        return topic != null && topic.isPriority()
+                ? Math.min(stored.queueId(), topic.queues() - 1)
+                : SendCommand.ANY_QUEUE;
     }
 
     private String retryTopic(String group, String topic) {

@@ -14,6 +14,7 @@ import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.ResponseCode;
 import io.waystation.wire.header.SendRequestHeader;
 import io.waystation.wire.header.SendResponseHeader;
+import io.waystation.wire.message.Deduplication;
 import io.waystation.wire.message.HostAddress;
 import io.waystation.wire.message.OffsetMessageId;
 import io.waystation.wire.net.RemotingChannel;
@@ -65,6 +66,14 @@ final class PendingSend extends SendCommand {
                         : null;
         retainedBytes = origin.request.bodyLength() + header.properties().remaining();
         sinceNs = origin.context.clock().monotonicNs();
+    }
+
+    /** Waystation's client and gateways only spread their sends, unless they restore messages. */
+    @Override
+    protected boolean hasChosenQueue() {
+        return super.hasChosenQueue()
+                && (!ClientCompatibility.isOwnClient(origin.request)
+                        || producerGroup.equals(Deduplication.EXEMPT_GROUP));
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.waystation.broker.group.format.ConsumerGroupSettings;
 import io.waystation.broker.group.format.KeyHash;
 import io.waystation.broker.group.format.MessageDraft;
 import io.waystation.broker.group.format.Names;
+import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.lifecycle.MasterQueries;
 import io.waystation.broker.group.pending.PendingCommands;
 import io.waystation.broker.group.produce.SendCommand;
@@ -34,6 +35,7 @@ import io.waystation.wire.header.SendResponseHeader;
 import io.waystation.wire.message.BatchBody;
 import io.waystation.wire.message.Deduplication;
 import io.waystation.wire.message.MessageFormatException;
+import io.waystation.wire.message.Priority;
 import io.waystation.wire.message.PropertiesWriter;
 import io.waystation.wire.message.PropertyName;
 import io.waystation.wire.message.RecallHandle;
@@ -296,6 +298,9 @@ public final class SendProcessor {
         if (key != null && !deduplicator.hasWindow(header.topic())) {
             ignored = key;
         }
+        if (scan.hasPriority() && !mayPrioritize(header, scan)) {
+            ignored = Priority.PROPERTY;
+        }
         // Retries and an operator's resends only repeat what a producer has sent.
         if (ignored != null
                 && header.reconsumeTimes() == 0
@@ -307,6 +312,11 @@ public final class SendProcessor {
                                     + " sends to the topic "
                                     + header.topic());
         }
+    }
+
+    private boolean mayPrioritize(SendRequestHeader header, PropertyScan scan) {
+        TopicSettings topic = context.view().topic(header.topic());
+        return topic != null && topic.isPriority() && !header.batch() && !scan.hasOrderingKey();
     }
 
     private List<MessageDraft> batch(

@@ -68,6 +68,13 @@ public final class SendCommand extends ClusterCommand {
     private @Nullable String orderingKey;
 
     @Option(
+            names = "--priority",
+            paramLabel = "NUMBER",
+            description =
+                    "Priority in a priority topic, from 0 up. Higher ones are received first.")
+    private @Nullable Integer priority;
+
+    @Option(
             names = "--delay",
             paramLabel = "SECONDS",
             description = "Delays the delivery. Until then, 'message recall' can cancel it.")
@@ -165,6 +172,7 @@ public final class SendCommand extends ClusterCommand {
         }
         message = tag == null ? message : message.withTag(tag);
         message = orderingKey == null ? message : message.withOrderingKey(orderingKey);
+        message = priority == null ? message : message.withPriority(priority);
         if (delaySeconds == null) {
             return message;
         }

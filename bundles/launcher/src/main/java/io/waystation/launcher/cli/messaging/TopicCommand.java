@@ -166,6 +166,13 @@ public final class TopicCommand extends CommandGroup {
         private @Nullable Integer writeQueues;
 
         @Option(
+                names = "--priority",
+                description =
+                        "Makes each queue a priority; POP consumers read the highest first. End it"
+                                + " with --priority=false.")
+        private @Nullable Boolean priority;
+
+        @Option(
                 names = "--groups",
                 paramLabel = "GROUP",
                 split = ",",
@@ -211,10 +218,17 @@ public final class TopicCommand extends CommandGroup {
             return admin.createOrChangeTopic(
                     new TopicConfig(topic, QUEUES, QUEUES, perm, false),
                     groups,
-                    queues == null && writeQueues == null ? null : this::change);
+                    queues == null && writeQueues == null && priority == null
+                            ? null
+                            : this::change);
         }
 
         private TopicConfig change(TopicConfig now) {
+            TopicConfig typed = priority == null ? now : now.withPriority(priority);
+            return queues == null && writeQueues == null ? typed : resize(typed);
+        }
+
+        private TopicConfig resize(TopicConfig now) {
             int read = Objects.requireNonNullElse(queues, now.readQueueNums());
             if (writeQueues != null) {
                 // Consumers would not see a queue that is only written.

@@ -13,6 +13,7 @@ import io.waystation.wire.message.Names;
  * @param writeQueues the number of queues that producers write to, 0 to 1024
  * @param localFirst whether clients write and read in their own zone whenever possible
  * @param duplicateWindowSeconds the time within which a repeated send is stored once; 0 is off
+ * @param priority whether each queue is a priority, and POP consumers read the highest first
  */
 public record Topic(
         String name,
@@ -22,13 +23,14 @@ public record Topic(
         boolean writable,
         boolean ordered,
         boolean localFirst,
-        int duplicateWindowSeconds)
+        int duplicateWindowSeconds,
+        boolean priority)
         implements Comparable<Topic> {
 
     public static final int NAME_CHARS_MAX = Names.TOPIC_CHARS_MAX;
     public static final int DUPLICATE_WINDOW_SECONDS_MAX = Deduplication.WINDOW_SECONDS_MAX;
 
-    /** Creates settings without a duplicate window. */
+    /** Creates settings without a duplicate window or priorities. */
     public Topic(
             String name,
             int readQueues,
@@ -37,7 +39,7 @@ public record Topic(
             boolean writable,
             boolean ordered,
             boolean localFirst) {
-        this(name, readQueues, writeQueues, readable, writable, ordered, localFirst, 0);
+        this(name, readQueues, writeQueues, readable, writable, ordered, localFirst, 0, false);
     }
 
     public static Topic of(TopicConfig config) {
@@ -50,7 +52,8 @@ public record Topic(
                 config.order(),
                 Boolean.parseBoolean(config.attributes().get(TopicConfig.LOCAL_FIRST)),
                 Integer.parseInt(
-                        config.attributes().getOrDefault(Deduplication.WINDOW_ATTRIBUTE, "0")));
+                        config.attributes().getOrDefault(Deduplication.WINDOW_ATTRIBUTE, "0")),
+                config.isPriority());
     }
 
     /** Returns whether producers write to some, but not all, of the read queues. */
@@ -67,7 +70,8 @@ public record Topic(
                 writable,
                 ordered,
                 localFirst,
-                duplicateWindowSeconds);
+                duplicateWindowSeconds,
+                priority);
     }
 
     /**
@@ -88,7 +92,8 @@ public record Topic(
                 seen.localFirst != desired.localFirst ? desired.localFirst : localFirst,
                 seen.duplicateWindowSeconds != desired.duplicateWindowSeconds
                         ? desired.duplicateWindowSeconds
-                        : duplicateWindowSeconds);
+                        : duplicateWindowSeconds,
+                seen.priority != desired.priority ? desired.priority : priority);
     }
 
     /**
@@ -112,7 +117,8 @@ public record Topic(
                 writable,
                 ordered,
                 localFirst,
-                duplicateWindowSeconds);
+                duplicateWindowSeconds,
+                priority);
     }
 
     public Topic withLocalFirst(boolean isOn) {
@@ -124,7 +130,8 @@ public record Topic(
                 writable,
                 ordered,
                 isOn,
-                duplicateWindowSeconds);
+                duplicateWindowSeconds,
+                priority);
     }
 
     @Override
@@ -148,7 +155,8 @@ public record Topic(
                 + localFirst
                 + (duplicateWindowSeconds == 0
                         ? ""
-                        : " duplicateWindowSeconds=" + duplicateWindowSeconds);
+                        : " duplicateWindowSeconds=" + duplicateWindowSeconds)
+                + (priority ? " priority=true" : "");
     }
 
     /** Returns false for system, retry, dead-letter, trace and reply topics. */

@@ -49,6 +49,7 @@ final class TopicSection implements Section {
         settings.put("ordered", topic.ordered());
         settings.put("localFirst", topic.localFirst());
         settings.put("duplicateWindowSeconds", topic.duplicateWindowSeconds());
+        settings.put("priority", topic.priority());
         return settings;
     }
 
@@ -104,7 +105,8 @@ final class TopicSection implements Section {
                         "duplicateWindowSeconds",
                         0,
                         Topic.DUPLICATE_WINDOW_SECONDS_MAX,
-                        base.duplicateWindowSeconds()));
+                        base.duplicateWindowSeconds()),
+                entry.flag("priority", base.priority()));
     }
 
     private void create(Topic topic) {

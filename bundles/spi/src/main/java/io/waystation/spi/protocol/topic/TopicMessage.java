@@ -30,6 +30,18 @@ public record TopicMessage(
         long bornAtMs,
         String traceContext,
         Map<String, String> properties) {
+    /** The property that gives a message its {@link #priority}, as a decimal number. */
+    public static final String PRIORITY = "_SYS_MSG_PRIORITY_";
+
+    /** Returns the priority in a priority topic, from 0 up; -1 if the message has no valid one. */
+    public int priority() {
+        try {
+            return Math.max(-1, Integer.parseInt(properties.getOrDefault(PRIORITY, "-1")));
+        } catch (NumberFormatException e) {
+            return -1;
+        }
+    }
+
     /**
      * How the body is compressed, in the formats of RocketMQ's remoting clients. Brokers store it
      * as it is.
