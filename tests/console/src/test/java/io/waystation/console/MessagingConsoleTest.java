@@ -146,6 +146,38 @@ final class MessagingConsoleTest {
         findsByIdAndByKey();
     }
 
+    @Test
+    @Order(100)
+    @CarriesOut(view = "Topics", value = "CREATE_TOPIC")
+    @CarriesOut(view = "Messages", value = "SEND_MESSAGE")
+    void sendsToAPriorityTopic() {
+        browser.go("/topics");
+        browser.click("#create-topic");
+        browser.type("#topic-name", "urgent");
+        browser.click("#topic-priority");
+        browser.click("#submit");
+        browser.seeGone("#topic-name");
+
+        browser.go("/messages");
+        browser.type("#topic", "urgent");
+        browser.click("#send-message");
+        browser.type("#send-priority", "5");
+        browser.typeArea("#send-body", "express");
+        browser.picture("send-priority");
+        browser.click("#submit");
+        browser.seeGone("#send-body");
+
+        try (RocketClient client = ClientVersion.V5_5_0.connect(node.nameServer());
+                PullConsumer consumer = client.pullConsumer("console-test")) {
+            assertEquals(
+                    List.of(5),
+                    consumer.queues("urgent").stream()
+                            .filter(queue -> consumer.maxOffset(queue) > 0)
+                            .map(queue -> queue.id())
+                            .toList());
+        }
+    }
+
     private void consumeAll() {
         try (RocketClient client = ClientVersion.V5_5_0.connect(node.nameServer());
                 PullConsumer consumer = client.pullConsumer(GROUP)) {

@@ -106,8 +106,20 @@ final class MigrationProceduresTest {
                     "events",
                     "-a",
                     "+message.type=NORMAL");
+            old.mqadmin(
+                    "updateTopic",
+                    "-b",
+                    source.brokerAddress(),
+                    "-t",
+                    "urgent",
+                    "-a",
+                    "+message.type=PRIORITY");
             old.mqadmin("updateSubGroup", "-b", source.brokerAddress(), "-g", "listeners");
-            await(() -> assertTrue(admin.topics().containsAll(List.of("jobs", "events"))));
+            await(
+                    () ->
+                            assertTrue(
+                                    admin.topics()
+                                            .containsAll(List.of("jobs", "events", "urgent"))));
         }
         migrate(
                 1,
@@ -123,6 +135,9 @@ final class MigrationProceduresTest {
             assertTrue(admin.get("/topics").toString().contains("unused"));
         }
         start(0, "imported");
+        try (ApiClient admin = nodes.administrator()) {
+            assertTrue(admin.get("/topics/urgent").path("priority").asBoolean());
+        }
         movePopGroup();
         moveGrpcGroup();
         migrate(1, "holds messages", "rename", "new-1", "new-2");
