@@ -49,6 +49,8 @@ public final class ConnectionUrl {
                     "clientID",
                     "prefetch",
                     "prefetchBytes",
+                    "blockOnAcknowledge",
+                    "blockOnNonPersistentSend",
                     "connectTimeoutMs",
                     "failoverTimeoutMs",
                     "tls",
@@ -65,6 +67,8 @@ public final class ConnectionUrl {
     private final Map<String, String> options = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     private final int prefetch;
     private final int prefetchBytes;
+    private final boolean blocksOnAcknowledge;
+    private final boolean blocksOnNonPersistentSend;
     private final int connectTimeoutMs;
     private final long failoverTimeoutMs;
     private final ClassAllowList allowedClasses;
@@ -88,6 +92,8 @@ public final class ConnectionUrl {
         }
         prefetch = Math.max(1, number("prefetch", 256, 0, 10_000));
         prefetchBytes = number("prefetchBytes", 1 << 20, 1, 16 << 20);
+        blocksOnAcknowledge = flag("blockOnAcknowledge", true);
+        blocksOnNonPersistentSend = flag("blockOnNonPersistentSend", true);
         connectTimeoutMs = number("connectTimeoutMs", 10_000, 1, 3_600_000);
         failoverTimeoutMs =
                 "-1".equals(options.get("failoverTimeoutMs"))
@@ -217,6 +223,16 @@ public final class ConnectionUrl {
     /** Returns the maximum number of messages that a consumer requests at a time; at least 1. */
     public int prefetch() {
         return prefetch;
+    }
+
+    /** Returns whether an acknowledgement outside a transaction waits for its commit. */
+    public boolean blocksOnAcknowledge() {
+        return blocksOnAcknowledge;
+    }
+
+    /** Returns whether a non-persistent send outside a transaction waits for its commit. */
+    public boolean blocksOnNonPersistentSend() {
+        return blocksOnNonPersistentSend;
     }
 
     public boolean usesVendorSyntax() {

@@ -20,6 +20,7 @@ import java.util.Arrays;
 import java.util.List;
 
 import javax.jms.CompletionListener;
+import javax.jms.DeliveryMode;
 import javax.jms.Destination;
 import javax.jms.JMSException;
 import javax.jms.Message;
@@ -45,13 +46,13 @@ final class MessageSender {
 
     /**
      * Sends a message. If there is no completion listener, waits until the message has been stored
-     * or added to the transaction.
+     * or added to the transaction, unless it is non-persistent and the URL says not to.
      */
     void send(
             Destination destination,
             @Nullable Message message,
             SendOptions options,
-            @Nullable CompletionListener listener)
+            @Nullable CompletionListener completion)
             throws JMSException {
         ParsedDestination parsed = connection.syntax.parse(destination);
         List<JmsAddress> targets = parsed.targets();
@@ -66,6 +67,10 @@ final class MessageSender {
             }
         }
         JmsFields envelope = envelope(message, destination, parsed, options);
+        CompletionListener listener =
+                completion == null && !mustAwait(message)
+                        ? new FailureReporter(message.getJMSMessageID())
+                        : completion;
         byte[] body = envelope.get(JmsField.BODY, new byte[0]);
         checkSize("body", body.length, JmsProtocol.BODY_BYTES_MAX);
         JmsExceptions.Action confirmation = () -> {};
@@ -94,6 +99,32 @@ final class MessageSender {
         }
         if (listener != null) {
             asyncSends.add(confirmation, pendingBytes, message, listener);
+        }
+    }
+
+    private boolean mustAwait(Message stamped) throws JMSException {
+        return connection.url.blocksOnNonPersistentSend()
+                || work.isTransacted()
+                || stamped.getJMSDeliveryMode() == DeliveryMode.PERSISTENT;
+    }
+
+    /** Completes a send for which the application neither waits nor has a listener. */
+    private final class FailureReporter implements CompletionListener {
+        /** The application may reuse the message, which then has another id. */
+        private final String messageId;
+
+        FailureReporter(String messageId) {
+            this.messageId = messageId;
+        }
+
+        @Override
+        public void onCompletion(Message message) {
+            // Only failures are reported.
+        }
+
+        @Override
+        public void onException(Message message, Exception failure) {
+            connection.lateFailures.add("The send of " + messageId, (JMSException) failure);
         }
     }
 

@@ -26,14 +26,13 @@ import javax.jms.TransactionRolledBackException;
  */
 final class SessionWork {
 
-    private static final int LAZY_ACKNOWLEDGEMENTS_MAX = 64;
-
     private final BrokerLink link;
     private final Dispatcher dispatcher;
     private final OrderedSends sends;
     private final BlockedRequests blocked;
+    private final LazyAcknowledgements lazy;
+    private final boolean blocksOnAcknowledge;
     private UnitOfWork current = new UnitOfWork();
-    private UnitOfWork lazy = new UnitOfWork();
 
     /**
      * The session mode. An XA session is transacted while it is in an XA branch, and uses {@code
@@ -43,12 +42,18 @@ final class SessionWork {
 
     private volatile boolean isAborted;
 
-    SessionWork(BrokerLink link, Dispatcher dispatcher, int mode) {
-        this.link = link;
+    SessionWork(WaystationConnection connection, Dispatcher dispatcher, int mode) {
+        link = connection.link;
         this.dispatcher = dispatcher;
         this.mode = mode;
         sends = new OrderedSends(link, dispatcher::isShutDown);
         blocked = new BlockedRequests(link.mutex());
+        blocksOnAcknowledge = connection.url.blocksOnAcknowledge();
+        lazy =
+                mode == Session.DUPS_OK_ACKNOWLEDGE
+                        ? LazyAcknowledgements.dupsOk(link)
+                        : LazyAcknowledgements.prompt(
+                                link, e -> connection.lateFailures.add("An acknowledgement", e));
     }
 
     boolean isTransacted() {
@@ -132,12 +137,9 @@ final class SessionWork {
     }
 
     private boolean settle(UnitOfWork unit, boolean isLastBuffered) throws JMSException {
-        if (mode == Session.DUPS_OK_ACKNOWLEDGE) {
+        if (mode == Session.DUPS_OK_ACKNOWLEDGE || !blocksOnAcknowledge) {
             try (Mutex.Hold hold = link.mutex().hold()) {
-                lazy.addDeliveriesOf(unit);
-                if (isLastBuffered || lazy.deliveryCount() >= LAZY_ACKNOWLEDGEMENTS_MAX) {
-                    flushLazyAcknowledgements();
-                }
+                lazy.add(unit, isLastBuffered);
             }
             return true;
         }
@@ -156,18 +158,25 @@ final class SessionWork {
         }
     }
 
-    /**
-     * Sends the pending {@code DUPS_OK_ACKNOWLEDGE} acknowledgements. The caller holds the mutex.
-     */
+    /** Sends the acknowledgements that are held for a batch. The caller holds the mutex. */
     void flushLazyAcknowledgements() {
-        if (!lazy.isEmpty()) {
-            lazy.acknowledge(link);
-            lazy = new UnitOfWork();
-        }
+        lazy.flush();
+    }
+
+    /** Sends what a slow listener would otherwise delay. The caller holds the mutex. */
+    void tick() {
+        lazy.flushIfDue();
     }
 
     void acknowledge(UnitOfWork unit) throws JMSException {
-        awaitAll(unit.acknowledge(link));
+        if (blocksOnAcknowledge) {
+            awaitAll(unit.acknowledge(link));
+            return;
+        }
+        try (Mutex.Hold hold = link.mutex().hold()) {
+            link.checkUsable();
+            lazy.add(unit, true);
+        }
     }
 
     /** Commits a unit of work obtained from {@link #takeCurrent}. */

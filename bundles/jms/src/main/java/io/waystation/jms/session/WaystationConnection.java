@@ -61,6 +61,13 @@ public class WaystationConnection implements QueueConnection, TopicConnection {
     private final Domain domain;
     private final List<WaystationSession> sessions = new CopyOnWriteArrayList<>();
     private final CallbackThread problemThread = new CallbackThread("waystation-jms-exception");
+
+    /** These are reported during a close too, because it waits for the last requests. */
+    final LateFailures lateFailures =
+            new LateFailures(
+                    problemThread::execute,
+                    problem -> notifyListener(this.exceptionListener, problem));
+
     private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
     private final LinkSupervisor supervisor;
     private volatile @Nullable String clientId;
@@ -337,13 +344,14 @@ public class WaystationConnection implements QueueConnection, TopicConnection {
             return;
         }
         ExceptionListener listener = exceptionListener;
-        problemThread.execute(
-                () -> {
-                    LOG.warn("Problem on the connection to {}: {}", url, problem.getMessage());
-                    if (listener != null) {
-                        listener.onException(problem);
-                    }
-                });
+        problemThread.execute(() -> notifyListener(listener, problem));
+    }
+
+    private void notifyListener(@Nullable ExceptionListener listener, JMSException problem) {
+        LOG.warn("Problem on the connection to {}: {}", url, problem.getMessage());
+        if (listener != null) {
+            listener.onException(problem);
+        }
     }
 
     private void wakeSessions() {
@@ -388,6 +396,9 @@ public class WaystationConnection implements QueueConnection, TopicConnection {
         public void onTick() {
             long nowNs = System.nanoTime();
             buffers.values().forEach(buffer -> buffer.giveBackIfStale(nowNs));
+            if (!url.blocksOnAcknowledge()) {
+                sessions.forEach(session -> session.work.tick());
+            }
         }
 
         @Override

@@ -62,7 +62,7 @@ public class WaystationSession implements QueueSession, TopicSession {
         this.domain = domain;
         this.mode = mode;
         dispatcher = new Dispatcher(connection, this);
-        work = new SessionWork(connection.link, dispatcher, mode);
+        work = new SessionWork(connection, dispatcher, mode);
         asyncSends = new AsyncSends(connection.link.mutex());
         sender = new MessageSender(connection, work, asyncSends);
     }

@@ -33,7 +33,17 @@ enum Client {
             case BATCH_10, BATCH_32 -> this == ROCKETMQ || this == JMS;
             case CONSUME, LATENCY -> this != GRPC && this != JMS;
             case POP -> this != OPENMESSAGING && this != JMS;
-            case RECEIVE_1, RECEIVE_10, RECEIVE_100, DUPS_OK, LISTENERS, REPLY -> this == JMS;
+            case RECEIVE_1,
+                    RECEIVE_10,
+                    RECEIVE_100,
+                    DUPS_OK,
+                    AUTO_1,
+                    AUTO_8,
+                    AUTO_RECEIVE,
+                    NON_PERSISTENT,
+                    LISTENERS,
+                    REPLY ->
+                    this == JMS;
         };
     }
 

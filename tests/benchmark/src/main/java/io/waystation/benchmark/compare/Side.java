@@ -48,7 +48,12 @@ final class Side implements AutoCloseable {
 
     private Driver driver() throws Exception {
         if (driver == null) {
-            var jms = new Target.JmsOptions(options.connections, options.listeners, options.depth);
+            var jms =
+                    new Target.JmsOptions(
+                            options.connections,
+                            options.listeners,
+                            options.depth,
+                            options.urlOptions);
             Layout layout = options.layout;
             driver =
                     options.client.connect(

@@ -32,6 +32,9 @@ final class SideOptions {
     @Option(names = "--depth", description = "Waiting messages in REPLY, 0 to 1000000.")
     int depth;
 
+    @Option(names = "--url-options", description = "Options of the JMS client's URL, joined by &.")
+    String urlOptions = "";
+
     @Option(
             names = "--profile",
             paramLabel = "EVENT",

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 
+import javax.jms.JMSConsumer;
 import javax.jms.JMSContext;
 
 /** Fills a queue before each turn, which then consumes all of it. */
@@ -27,20 +28,52 @@ record JmsDrainLoad(JmsQueue queue, int backlogPerSecond, Drain drain) implement
 
     static Workload dupsOk(JmsQueue queue, int backlogPerSecond, int connections) {
         return new JmsDrainLoad(
-                queue, backlogPerSecond, count -> listen(queue, connections, count));
+                queue,
+                backlogPerSecond,
+                count ->
+                        listen(
+                                queue,
+                                JMSContext.DUPS_OK_ACKNOWLEDGE,
+                                SESSIONS,
+                                connections,
+                                count));
+    }
+
+    static Workload automatic(JmsQueue queue, int backlogPerSecond, int listeners) {
+        return new JmsDrainLoad(
+                queue,
+                backlogPerSecond,
+                count -> listen(queue, JMSContext.AUTO_ACKNOWLEDGE, listeners, 1, count));
+    }
+
+    /** Calls {@code receive} in a loop, as Spring's listener container does. */
+    static Workload receiving(JmsQueue queue, int backlogPerSecond) {
+        return new JmsDrainLoad(
+                queue,
+                backlogPerSecond,
+                count -> {
+                    JMSContext session = queue.connect(JMSContext.AUTO_ACKNOWLEDGE);
+                    long startNs = System.nanoTime();
+                    JMSConsumer consumer = session.createConsumer(queue.in(session));
+                    for (int i = 0; i < count; i++) {
+                        JmsQueue.receiveOne(consumer);
+                    }
+                    queue.disconnect();
+                    return Outcome.since(startNs, count);
+                });
     }
 
     /**
      * Times the drain in two ways: from creating the consumers to closing their connections, which
      * includes the last acknowledgements, and from the first delivery to the last.
      */
-    private static Outcome listen(JmsQueue queue, int connections, int count)
+    private static Outcome listen(
+            JmsQueue queue, int sessionMode, int listeners, int connections, int count)
             throws InterruptedException {
-        List<JMSContext> sessions =
-                queue.connect(JMSContext.DUPS_OK_ACKNOWLEDGE, SESSIONS, connections);
+        List<JMSContext> sessions = queue.connect(sessionMode, listeners, connections);
         Deliveries deliveries = new Deliveries(count);
         long startNs = System.nanoTime();
-        queue.listen(sessions, SESSIONS, deliveries::add);
+        queue.listen(sessions, listeners, deliveries::add);
         long deliveryNs = deliveries.awaitAll();
         queue.disconnect();
         return Outcome.since(startNs, count).deliveredIn(deliveryNs);

@@ -40,6 +40,10 @@ public final class JmsDriver implements Driver {
             case RECEIVE_10 -> JmsDrainLoad.transacted(queue, 10_000, 10);
             case RECEIVE_100 -> JmsDrainLoad.transacted(queue, 20_000, 100);
             case DUPS_OK -> JmsDrainLoad.dupsOk(queue, 50_000, target.jms().connections());
+            case AUTO_1 -> JmsDrainLoad.automatic(queue, 10_000, 1);
+            case AUTO_8 -> JmsDrainLoad.automatic(queue, 25_000, 8);
+            case AUTO_RECEIVE -> JmsDrainLoad.receiving(queue, 10_000);
+            case NON_PERSISTENT -> new JmsNonPersistentLoad(queue);
             case LISTENERS -> JmsRoundTripLoad.toListeners(queue, target.jms().listeners());
             case REPLY -> JmsRoundTripLoad.replies(queue, target.jms().depth());
             default -> new JmsSendLoad(queue, mode);
@@ -56,9 +60,15 @@ public final class JmsDriver implements Driver {
                             target.address()
                                     + "?"
                                     + ArtemisProcess.CLIENT_OPTIONS
-                                    + (isAsync ? ARTEMIS_ASYNC : ""));
+                                    + (isAsync ? ARTEMIS_ASYNC : "")
+                                    + (target.jms().url().isEmpty()
+                                            ? ""
+                                            : "&" + target.jms().url()));
         }
-        String options = target.authority() == null ? "" : "?trustStore=" + target.authority();
+        String options =
+                "?"
+                        + target.jms().url()
+                        + (target.authority() == null ? "" : "&trustStore=" + target.authority());
         WaystationConnectionFactory factory =
                 new WaystationConnectionFactory(
                         "waystation://" + target.address().replace(';', ',') + options);

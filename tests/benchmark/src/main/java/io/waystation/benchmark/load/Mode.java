@@ -16,6 +16,10 @@ public enum Mode {
     RECEIVE_10,
     RECEIVE_100,
     DUPS_OK,
+    AUTO_1,
+    AUTO_8,
+    AUTO_RECEIVE,
+    NON_PERSISTENT,
     LISTENERS,
     REPLY,
     IDLE

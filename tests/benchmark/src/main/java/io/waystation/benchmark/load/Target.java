@@ -19,6 +19,8 @@ public record Target(
 
     /**
      * The sizes of the modes {@code DUPS_OK}, {@code LISTENERS} and {@code REPLY}, in this order.
+     *
+     * @param url further options of the connection URL, joined by {@code &}; may be empty
      */
-    public record JmsOptions(int connections, int listeners, int depth) {}
+    public record JmsOptions(int connections, int listeners, int depth, String url) {}
 }

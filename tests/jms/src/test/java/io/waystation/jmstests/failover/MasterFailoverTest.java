@@ -29,9 +29,11 @@ import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
+import javax.jms.DeliveryMode;
 import javax.jms.JMSConsumer;
 import javax.jms.JMSContext;
 import javax.jms.JMSException;
+import javax.jms.JMSProducer;
 import javax.jms.Queue;
 
 /**
@@ -73,6 +75,44 @@ class MasterFailoverTest {
     void nothingIsLostOrDuplicatedThroughRepeatedFaults(String strategy, int groups)
             throws Exception {
         run(strategy, groups, Fault.FREEZE, Fault.KILL, Fault.KILL);
+    }
+
+    @Tag("full")
+    @Tag("jms")
+    @Test
+    void aClientThatDoesNotBlockLosesAndRepeatsNothing() throws Exception {
+        try (TestCluster cluster = new TestCluster(PROCESS, 1, "sync", Map.of()).start()) {
+            String url = cluster.url() + "?blockOnAcknowledge=false&blockOnNonPersistentSend=false";
+            try (JMSContext receiver = new WaystationConnectionFactory(url).createContext();
+                    JMSContext sender = receiver.createContext(JMSContext.AUTO_ACKNOWLEDGE)) {
+                receiver.setExceptionListener(problems::add);
+                JMSConsumer consumer = receiver.createConsumer(IN);
+                JMSProducer producer =
+                        sender.createProducer().setDeliveryMode(DeliveryMode.NON_PERSISTENT);
+                for (int kill = 0; kill < 3; kill++) {
+                    cluster.cluster().start(TestCluster.LIMIT);
+                    cluster.cluster().awaitInSync(TestCluster.LIMIT);
+                    String master = cluster.writableMaster().node();
+                    for (int number = 0; number < 3_000; number++) {
+                        producer.send(IN, number);
+                        if (number >= 1_000) {
+                            assertEquals(
+                                    number - 1_000, consumer.receiveBody(Integer.class, WAIT_MS));
+                        }
+                        if (number == 2_000) {
+                            cluster.cluster().kill(master);
+                        }
+                    }
+                    for (int number = 2_000; number < 3_000; number++) {
+                        assertEquals(number, consumer.receiveBody(Integer.class, WAIT_MS));
+                    }
+                }
+            }
+            try (JMSContext observer = new WaystationConnectionFactory(url).createContext()) {
+                assertNull(observer.createConsumer(IN).receiveNoWait());
+            }
+            assertEquals(List.of(), problems);
+        }
     }
 
     private void run(String strategy, int groups, Fault... faults) throws Exception {
