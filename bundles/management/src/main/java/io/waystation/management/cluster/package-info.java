@@ -8,6 +8,7 @@
  *       files, and {@code rules} the settings in the groups' logs.
  *   <li>{@code plugin} shows and runs a node's plugins, and {@code plugin.rollout} installs them on
  *       every node.
+ *   <li>{@code stop} decides when a node may stop without an outage.
  *   <li>{@code event} lists failovers and other events.
  * </ul>
  *
