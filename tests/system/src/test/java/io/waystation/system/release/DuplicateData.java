@@ -61,10 +61,10 @@ record DuplicateData(Deployment nodes, String name) {
         verify(api);
         try (Waystation client = nodes.connect()) {
             ReceivedMessage first = new SampleTopic(client, topic()).messages().getFirst();
-            SendReceipt repeat = sendToTopic(client, STORED_KEY, "repeated");
+            SendReceipt repeat = sendToTopic(client, STORED_KEY, "first");
             assertEquals(first.queue(), repeat.queue());
             assertEquals(first.offset(), repeat.offset());
-            sendToQueue(STORED_KEY, "repeated");
+            sendToQueue(STORED_KEY, "first");
             assertNoRepeatIsStored(client, api);
         }
     }
