@@ -45,7 +45,7 @@ final class SdkTest {
                 Shell.HOST.run(
                         "diff -r -x target plugins/sample-strategy"
                                 + " installer/target/waystation/sdk/sample-strategy"));
-        String version = read("waystation-spi.pom").replaceAll("(?s).*<version>(.*?)<.*", "$1");
+        String version = builtVersion();
         assertTrue(
                 read("sample-strategy/pom.xml").contains("<waystation.version>" + version + "<"),
                 version);
@@ -64,7 +64,9 @@ final class SdkTest {
         String manual =
                 read("../docs/tasks/clients.md")
                         .replaceAll("(?s).*(<repositories>.*?)```.*", "$1")
-                        .replace("file:///usr/lib/waystation/maven", REPOSITORY);
+                        .replace("file:///usr/lib/waystation/maven", REPOSITORY)
+                        // The manual names the latest release, which a snapshot is not.
+                        .replaceAll("<version>.*?<", "<version>" + builtVersion() + "<");
         Files.writeString(
                 project.resolve("pom.xml"),
                 Files.readString(template.resolve("pom.template"))
@@ -106,6 +108,10 @@ final class SdkTest {
                 Locations.root().resolve("tests/system/target/sdk-downloads"),
                 System.getProperty("java.home"),
                 arguments);
+    }
+
+    private static String builtVersion() throws IOException {
+        return read("waystation-spi.pom").replaceAll("(?s).*<version>(.*?)<.*", "$1");
     }
 
     private static String read(String file) throws IOException {
