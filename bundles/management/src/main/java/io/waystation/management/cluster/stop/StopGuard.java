@@ -8,10 +8,13 @@ import io.waystation.management.core.connect.Replica;
 import io.waystation.management.core.feature.LocalNode;
 import io.waystation.management.core.rpc.NodeCall;
 import io.waystation.management.core.rpc.NodeCalls;
+import io.waystation.management.core.rpc.NodeOutcomes;
 import io.waystation.spi.topology.ClusterTopology;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
@@ -59,26 +62,25 @@ public final class StopGuard {
 
     /** Asks once whether this node may stop. Blocks for a few seconds at most. */
     Permit request() {
-        return switch (turns.request(
-                () ->
-                        calls.callAll(others().toList(), INTENT, "")
-                                .map((_, intent) -> intent, (_, _) -> Intent.NONE),
-                this::isNeeded)) {
+        return switch (turns.request(() -> intents().values(), this::isNeeded)) {
             case GRANTED -> new Permit(true, List.of());
             case SETTLING -> new Permit(false, List.of());
             case NEEDED -> new Permit(false, absent(reader.read().groups()).toList());
             case TAKEN ->
                     new Permit(
                             false,
-                            calls
-                                    .callAll(others().toList(), INTENT, "")
-                                    .responses()
-                                    .entrySet()
-                                    .stream()
-                                    .filter(node -> node.getValue() == Intent.STOPPING)
-                                    .map(node -> node.getKey())
+                            intents().entrySet().stream()
+                                    .filter(node -> node.getValue().mayHaveTurn())
+                                    .map(Map.Entry::getKey)
                                     .toList());
         };
+    }
+
+    private Map<String, Intent> intents() {
+        NodeOutcomes<Intent> outcomes = calls.callAll(others().toList(), INTENT, "");
+        Map<String, Intent> intents = new TreeMap<>(outcomes.responses());
+        outcomes.failures().forEach((node, failure) -> intents.put(node, Intent.after(failure)));
+        return intents;
     }
 
     /** A node that neither reaches a controller leader nor serves a group is of no use. */

@@ -1,5 +1,7 @@
 package io.waystation.management.cluster.stop;
 
+import io.waystation.management.ManagementException;
+
 import java.util.Collection;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -25,7 +27,27 @@ final class StopTurns {
     enum Intent {
         NONE,
         WAITING,
-        STOPPING
+        STOPPING,
+
+        /** The node is connected, but has not responded. It is never sent. */
+        UNKNOWN;
+
+        /** Returns what to assume of a node whose call has failed. */
+        static Intent after(ManagementException failure) {
+            return switch (failure.text().code()) {
+                case "NODE_CALL_IN_DOUBT", "NODE_CALLS_BUSY" -> UNKNOWN;
+                default -> NONE;
+            };
+        }
+
+        boolean wantsTurn() {
+            return this == WAITING || this == STOPPING;
+        }
+
+        /** A paused node may have the turn, and look healthy again a moment later. */
+        boolean mayHaveTurn() {
+            return this == STOPPING || this == UNKNOWN;
+        }
     }
 
     /** The result of a request for the turn. */
@@ -54,14 +76,14 @@ final class StopTurns {
     /**
      * Asks for the turn once. The caller repeats that every few seconds.
      *
-     * @param others asks all other nodes; one that does not respond has {@code NONE}
+     * @param others asks all other nodes; see {@link Intent#after} for one that does not respond
      * @param isNeeded tells whether the cluster would suffer without this node
      */
     synchronized Turn request(Supplier<Collection<Intent>> others, BooleanSupplier isNeeded) {
         long now = nowNs.getAsLong();
         Wish before = intent() == Intent.NONE ? new Wish(Intent.WAITING, now, now, false) : wish;
         wish = new Wish(Intent.WAITING, before.firstNs, now, before.isShared);
-        boolean isShared = before.isShared || !others.get().contains(Intent.NONE);
+        boolean isShared = before.isShared || others.get().stream().allMatch(Intent::wantsTurn);
         wish = new Wish(Intent.WAITING, before.firstNs, now, isShared);
         if (now - before.firstNs < SETTLE_NS) {
             return Turn.SETTLING;
@@ -71,7 +93,7 @@ final class StopTurns {
         Turn turn =
                 isShared
                         ? Turn.GRANTED
-                        : others.get().contains(Intent.STOPPING)
+                        : others.get().stream().anyMatch(Intent::mayHaveTurn)
                                 ? Turn.TAKEN
                                 : isNeeded.getAsBoolean() ? Turn.NEEDED : Turn.GRANTED;
         wish =

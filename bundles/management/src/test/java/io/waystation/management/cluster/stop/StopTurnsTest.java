@@ -2,6 +2,8 @@ package io.waystation.management.cluster.stop;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.cluster.stop.StopTurns.Intent;
 import io.waystation.management.cluster.stop.StopTurns.Turn;
 
 import org.junit.jupiter.api.Test;
@@ -59,6 +61,40 @@ final class StopTurnsTest {
             assertEquals(Turn.GRANTED, request(node, () -> true));
             nodes.set(node, new StopTurns(() -> nowNs));
         }
+    }
+
+    @Test
+    void aNodeThatRespondsTooLateMayHaveTheTurn() {
+        settle(2);
+        for (String code : List.of("NODE_CALL_IN_DOUBT", "NODE_CALLS_BUSY")) {
+            assertEquals(Turn.TAKEN, requestBeside(Intent.NONE, failed(code)));
+            assertEquals(Turn.TAKEN, requestBeside(Intent.WAITING, failed(code)));
+        }
+    }
+
+    @Test
+    void aNodeOfAnEarlierReleaseHasNoTurn() {
+        settle(2);
+        assertEquals(Turn.GRANTED, requestBeside(Intent.NONE, failed("NODE_CALL_UNSUPPORTED")));
+    }
+
+    @Test
+    void twoWaitingNodesAreNoShutdownWhileTheThirdIsDown() {
+        settle(2);
+        assertEquals(
+                Turn.NEEDED,
+                nodes.get(2)
+                        .request(
+                                () -> List.of(Intent.WAITING, failed("NODE_CALL_NOT_SENT")),
+                                () -> true));
+    }
+
+    private static Intent failed(String code) {
+        return Intent.after(Reason.FAILED.because(code, "The call has failed"));
+    }
+
+    private Turn requestBeside(Intent first, Intent second) {
+        return nodes.get(2).request(() -> List.of(first, second), () -> false);
     }
 
     private void settle(int... waiting) {
