@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.waystation.broker.group.GroupFixture;
 import io.waystation.broker.group.format.MessageDraft;
+import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.retention.PolicyCommands;
 import io.waystation.spi.settings.data.TopicPolicy;
 import io.waystation.spi.status.Holding;
@@ -119,6 +120,34 @@ final class TopicQuotasTest extends StorageFixture {
         assertEquals(
                 List.of("deleted-hold", "topic"),
                 status("T", 2).holdings().stream().map(Holding::kind).toList());
+    }
+
+    @Test
+    void theMessagesThatAnUndeleteHoldsDoNotCountBetweenATopicsTurns() {
+        group.setPolicy("*", "untilConsumed=5min " + TEN_MESSAGES);
+        List<String> topics = List.of("A", "B");
+        for (String topic : topics) {
+            group.engine
+                    .topics()
+                    .putTopic(
+                            new TopicSettings(topic, 0, 1_024, 1_024, 6, 0, false),
+                            group.topicReply());
+            store(topic, 1);
+            consume("unused", topic, 1);
+        }
+        group.engine.topics().deleteGroup("unused", true, group.completion(""));
+        for (String topic : topics) {
+            store(topic, 8);
+            for (int reader = 0; reader < 20; reader++) {
+                consume("g" + reader, topic, 9);
+            }
+        }
+        group.advanceMs(420_000);
+
+        for (int turn = 0; turn < topics.size(); turn++) {
+            group.advanceMs(10_000);
+            topics.forEach(topic -> store(topic, 3));
+        }
     }
 
     @Test

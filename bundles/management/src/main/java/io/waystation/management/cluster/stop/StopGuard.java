@@ -115,12 +115,14 @@ public final class StopGuard {
                         node ->
                                 !restarts.isConnected(node)
                                         || restarts.stopsInSeconds(node) > 0
-                                        || groups.stream()
-                                                .flatMap(group -> group.replicas().stream())
-                                                .anyMatch(
-                                                        replica ->
-                                                                replica.node().equals(node)
-                                                                        && !isPresent(replica)));
+                                        || hasAbsentReplica(node, groups));
+    }
+
+    /** Returns whether a replica of a node is down or catching up. */
+    static boolean hasAbsentReplica(String node, List<BrokerGroup> groups) {
+        return groups.stream()
+                .flatMap(group -> group.replicas().stream())
+                .anyMatch(replica -> replica.node().equals(node) && !isPresent(replica));
     }
 
     private static boolean isPresent(Replica replica) {
