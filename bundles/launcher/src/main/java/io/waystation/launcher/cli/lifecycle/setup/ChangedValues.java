@@ -31,8 +31,17 @@ record ChangedValues(Home home, Map<String, String> answers, Duration timeout) {
                     InitialValues.PUBLISHED_ADDRESS,
                     InitialValues.TRUSTED_PROXIES);
 
+    /** One request to the cluster. */
+    interface Step {
+        void apply(InitialValues changes) throws IOException;
+    }
+
     /** Applies the changes. A node's first start only records the values. */
     void apply() throws IOException {
+        apply(this::configure, this::trustProxies);
+    }
+
+    void apply(Step configure, Step trustProxies) throws IOException {
         Map<String, String> previous =
                 Files.exists(record()) ? SettingsFile.values(record()) : answers;
         Map<String, String> changes = new TreeMap<>();
@@ -40,15 +49,25 @@ record ChangedValues(Home home, Map<String, String> answers, Duration timeout) {
                 .filter(key -> !value(key).equals(previous.getOrDefault(key, "")))
                 .forEach(key -> changes.put(key, value(key)));
         if (!changes.isEmpty()) {
-            try (ApiClient operator = LocalApi.connect(home, timeout)) {
-                new InitialValues(changes).configure(operator);
-            }
+            configure.apply(new InitialValues(changes));
             if (changes.containsKey(InitialValues.TRUSTED_PROXIES)) {
-                trustProxies(new InitialValues(changes));
+                // A rollback must undo the other changes even if this one fails.
+                Map<String, String> applied = new TreeMap<>(answers);
+                applied.put(
+                        InitialValues.TRUSTED_PROXIES,
+                        previous.getOrDefault(InitialValues.TRUSTED_PROXIES, ""));
+                writeRecord(applied);
+                trustProxies.apply(new InitialValues(changes));
             }
             System.out.println("Applied the changed " + String.join(", ", changes.keySet()) + ".");
         }
-        writeRecord();
+        writeRecord(answers);
+    }
+
+    private void configure(InitialValues changes) throws IOException {
+        try (ApiClient operator = LocalApi.connect(home, timeout)) {
+            changes.configure(operator);
+        }
     }
 
     private void trustProxies(InitialValues changes) throws IOException {
@@ -61,7 +80,7 @@ record ChangedValues(Home home, Map<String, String> answers, Duration timeout) {
                 throw e;
             }
             // Another attempt would fail too, and could not see that an administrator has acted.
-            writeRecord();
+            writeRecord(answers);
             throw new StartException(
                     "%s has changed, but admin.password is no longer the password of %s. Give TRUSTED_PROXIES the same value in the console"
                             .formatted(
@@ -70,12 +89,12 @@ record ChangedValues(Home home, Map<String, String> answers, Duration timeout) {
         }
     }
 
-    private void writeRecord() throws IOException {
+    private void writeRecord(Map<String, String> values) throws IOException {
         DurableFiles.replace(
                 record(),
                 KEYS.stream()
-                        .filter(answers::containsKey)
-                        .map(key -> key + " = " + value(key) + "\n")
+                        .filter(values::containsKey)
+                        .map(key -> key + " = " + values.get(key) + "\n")
                         .collect(Collectors.joining()));
     }
 
