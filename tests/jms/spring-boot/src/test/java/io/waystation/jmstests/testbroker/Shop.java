@@ -128,9 +128,17 @@ class Shop {
         private static JMSContext jms;
         private static Queue replies;
 
-        private record Branch(
-                int getFormatId, byte[] getGlobalTransactionId, byte[] getBranchQualifier)
-                implements Xid {}
+        private record Branch(int getFormatId) implements Xid {
+            @Override
+            public byte[] getGlobalTransactionId() {
+                return new byte[] {1};
+            }
+
+            @Override
+            public byte[] getBranchQualifier() {
+                return new byte[] {2};
+            }
+        }
 
         @BeforeAll
         static void connect(TestBroker broker) {
@@ -166,7 +174,7 @@ class Shop {
                     new WaystationConnectionFactory(broker.jmsUrl()).createXAContext()) {
                 XAResource resource = xa.getXAResource();
                 assertEquals(0, resource.recover(XAResource.TMSTARTRSCAN).length);
-                Xid xid = new Branch(1, new byte[] {1}, new byte[] {2});
+                Xid xid = new Branch(1);
                 resource.start(xid, XAResource.TMNOFLAGS);
                 xa.createProducer().send(xa.createQueue("LEDGER"), "m");
                 resource.end(xid, XAResource.TMSUCCESS);
