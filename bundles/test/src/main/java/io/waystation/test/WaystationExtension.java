@@ -82,7 +82,9 @@ final class WaystationExtension
         closeIdleContexts.run();
         WaystationTest declaration = declarationOf(context);
         TestBroker broker = broker(declaration);
-        context.getStore(NAMESPACE).put(TestBroker.class, broker);
+        // JUnit would close the broker itself at the end of the test.
+        Logs logs = broker::saveLogs;
+        context.getStore(NAMESPACE).put(Logs.class, logs);
         if (declaration.reset()) {
             broker.reset();
         }
@@ -90,14 +92,18 @@ final class WaystationExtension
 
     @Override
     public void afterEach(ExtensionContext context) {
-        TestBroker broker = (TestBroker) context.getStore(NAMESPACE).get(TestBroker.class);
+        Logs logs = (Logs) context.getStore(NAMESPACE).get(Logs.class);
         Throwable failure = context.getExecutionException().orElse(null);
-        if (broker != null && failure != null && !(failure instanceof TestAbortedException)) {
-            String note = "The logs of Waystation's nodes are in " + broker.saveLogs();
+        if (logs != null && failure != null && !(failure instanceof TestAbortedException)) {
+            String note = "The logs of Waystation's nodes are in " + logs.save();
             failure.addSuppressed(new LogLocation(note));
             // Some reports omit suppressed exceptions.
             System.err.println(note);
         }
+    }
+
+    private interface Logs {
+        Path save();
     }
 
     /** A note on a test's failure. */
