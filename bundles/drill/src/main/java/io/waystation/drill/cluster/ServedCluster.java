@@ -41,6 +41,7 @@ public final class ServedCluster implements AutoCloseable {
     private final Duration timeout;
     private final Awaiter awaiter = new Awaiter(_ -> {});
     private @Nullable ApiClient api;
+    private @Nullable MasterRelay relay;
     private boolean hasKilled;
     private boolean isClosed;
 
@@ -125,18 +126,14 @@ public final class ServedCluster implements AutoCloseable {
 
     /**
      * Publishes an address that follows the master, because RocketMQ's client would take up to 30 s
-     * to ask for another one. The relay runs until this process ends.
+     * to ask for another one.
      */
     private void publishRelay() {
         List<Integer> ports = cluster.nodes().stream().map(ClusterNode::brokerPort).toList();
-        try {
-            TcpRelay relay = new TcpRelay(new MasterFinder(GROUP, ports), Duration.ZERO);
-            String address = ClusterNode.LOOPBACK + ":" + relay.port();
-            api().configure(Map.of("group." + GROUP + ".publishedAddress", address));
-            awaitNameServers("publishes " + address, client -> publishes(client, address));
-        } catch (IOException e) {
-            throw new ClusterException("Cannot open a port for the master: " + e, e);
-        }
+        relay = new MasterRelay(GROUP, ports);
+        String address = relay.address();
+        api().configure(Map.of("group." + GROUP + ".publishedAddress", address));
+        awaitNameServers("publishes " + address, client -> publishes(client, address));
     }
 
     private static boolean publishes(Waystation client, String address) {
@@ -242,7 +239,7 @@ public final class ServedCluster implements AutoCloseable {
 
     /** Kills the master, and returns its node. */
     public String killMaster() {
-        if (plan.nodes() < 3 || hasKilled) {
+        if (plan.nodes() < 3 || relay == null || hasKilled) {
             throw new ClusterException("A failover needs three running nodes");
         }
         cluster.awaitInSync(timeout);
@@ -251,15 +248,16 @@ public final class ServedCluster implements AutoCloseable {
             api.close();
             api = null;
         }
-        cluster.kill(master);
+        relay.failOver(() -> cluster.kill(master), timeout);
         hasKilled = true;
         return master;
     }
 
     /** Starts the killed nodes, and waits until all replicas are in sync. */
     public void restartKilled() {
-        if (hasKilled) {
+        if (hasKilled && relay != null) {
             cluster.start(timeout);
+            relay.awaitOpen();
             cluster.awaitInSync(timeout);
             hasKilled = false;
         }

@@ -64,13 +64,13 @@ public final class TcpRelay implements AutoCloseable {
      * latency does not limit throughput.
      */
     public TcpRelay(int target, Duration latency) throws IOException {
-        this(() -> target, latency);
+        this(0, () -> target, latency);
     }
 
-    TcpRelay(Target target, Duration latency) throws IOException {
+    TcpRelay(int port, Target target, Duration latency) throws IOException {
         this.latency = latency;
         this.target = target;
-        listener = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
+        listener = new ServerSocket(port, 0, InetAddress.getLoopbackAddress());
         Thread.ofVirtual().name("relay").start(this::accept);
     }
 
