@@ -81,8 +81,16 @@ final class BackupAttachmentsTest {
         Path backup = isRecorded ? recorded("node") : nodeBackup();
         createFreshHome();
         succeed(run(fresh, "backup", "verify", backup.toString()));
+        String home = "--home=" + fresh.directory();
         assertPluginsNamed(
-                run(fresh, "backup", "restore", "--dry-run", "--settings", backup.toString()));
+                CommandLine.run(
+                        "",
+                        "backup",
+                        "restore",
+                        "--dry-run",
+                        "--settings",
+                        home,
+                        backup.toString()));
 
         succeed(run(fresh, "backup", "restore", "--replace", "--settings", backup.toString()));
         fresh.start();
