@@ -114,6 +114,7 @@ final class LoadBalancerFailoverTest {
                         new DefaultClients(ClientVersion.V4_9_8, nodes.cluster().nameServers())) {
                     old.consume(TOPIC);
                     awaitDelivery(old, send(List.of(old), TestCluster.LIMIT), TestCluster.LIMIT);
+                    awaitOffset(nodes, ClientVersion.V4_9_8.name());
                     try (HaProxy _ = outdated.reload(balancer.directory("reloaded"), file)) {
                         // A process that kept its connections would no longer close them for a
                         // failed master.
@@ -185,6 +186,15 @@ final class LoadBalancerFailoverTest {
                             assertEquals(Set.of(), unsent.keySet());
                         });
         return bodies;
+    }
+
+    /** The broker makes only a consumer group with an offset repeat the pulls that were cut off. */
+    private static void awaitOffset(TestCluster nodes, String group) {
+        Awaitility.await()
+                .atMost(TestCluster.LIMIT)
+                .until(
+                        () -> nodes.query("n1", "group", "show", group).findValues("committed"),
+                        offsets -> offsets.stream().anyMatch(offset -> offset.asLong() > 0));
     }
 
     private static void awaitDelivery(DefaultClients clients, Set<String> bodies, Duration limit) {
