@@ -32,7 +32,12 @@ final class Format {
             }
         }
         if (!changed.isEmpty()) {
-            format(changed, args[0].equals("check"));
+            if (args[0].equals("write")) {
+                // A string that one pass has wrapped is indented only by the next.
+                format(changed, false);
+                format(changed, false);
+            }
+            format(changed, true);
             List<String> digests = new ArrayList<>();
             for (String source : sources()) {
                 digests.add(digest(source));

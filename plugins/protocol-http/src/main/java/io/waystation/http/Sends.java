@@ -42,7 +42,7 @@ record Sends(TopicProducer producer, String topic) {
                         properties);
         request.requireNoOther(
                 "tag, key, orderingKey, priority, delaySeconds, deduplicationKey and"
-                    + " property.NAME");
+                        + " property.NAME");
         return send(outgoing.toMessage(topic, producer.hasDuplicateWindow(topic)))
                 .thenApply(Response::ok);
     }
