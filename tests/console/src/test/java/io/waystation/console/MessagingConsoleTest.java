@@ -172,7 +172,7 @@ final class MessagingConsoleTest {
             assertEquals(
                     List.of(5),
                     consumer.queues("urgent").stream()
-                            .filter(queue -> consumer.maxOffset(queue) > 0)
+                            .filter(queue -> consumer.maxOffset(queue) > consumer.minOffset(queue))
                             .map(queue -> queue.id())
                             .toList());
         }

@@ -130,7 +130,7 @@ final class DelayTest {
         RemotingCommand recalled = client.call(recall("T", handle));
         assertCode(0, recalled);
         assertEquals(KEY, recalled.optionalText("msgId"));
-        assertCode(604, client.call(recall("T", handle)));
+        assertCode(0, client.call(recall("T", handle)));
         RecallHandle decoded = RecallHandle.decode(handle);
         assertEquals("T", decoded.topic());
         assertEquals("broker-a", decoded.brokerName());

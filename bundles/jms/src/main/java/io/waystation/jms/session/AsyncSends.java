@@ -4,6 +4,7 @@ import io.waystation.jms.error.JmsExceptions;
 import io.waystation.jms.link.Mutex;
 
 import java.util.concurrent.locks.Condition;
+import java.util.function.Consumer;
 
 import javax.jms.CompletionListener;
 import javax.jms.IllegalStateException;
@@ -39,8 +40,21 @@ final class AsyncSends {
             int bytes,
             Message message,
             CompletionListener listener) {
+        add(
+                confirmation,
+                bytes,
+                () -> listener.onCompletion(message),
+                e -> listener.onException(message, e));
+    }
+
+    /** Registers a send without a {@code CompletionListener}, which the JMS 1.1 API lacks. */
+    void add(
+            JmsExceptions.Action confirmation,
+            int bytes,
+            Runnable onSuccess,
+            Consumer<JMSException> onFailure) {
         try (Mutex.Hold hold = mutex.hold()) {
-            callbacks.execute(() -> complete(confirmation, bytes, message, listener));
+            callbacks.execute(() -> complete(confirmation, bytes, onSuccess, onFailure));
             pending++;
             pendingBytes += bytes;
             while ((pending >= PENDING_MAX || pendingBytes >= PENDING_BYTES_MAX)
@@ -53,13 +67,13 @@ final class AsyncSends {
     private void complete(
             JmsExceptions.Action confirmation,
             int bytes,
-            Message message,
-            CompletionListener listener) {
+            Runnable onSuccess,
+            Consumer<JMSException> onFailure) {
         try {
             confirmation.run();
-            listener.onCompletion(message);
+            onSuccess.run();
         } catch (JMSException e) {
-            listener.onException(message, e);
+            onFailure.accept(e);
         } finally {
             try (Mutex.Hold hold = mutex.hold()) {
                 pending--;

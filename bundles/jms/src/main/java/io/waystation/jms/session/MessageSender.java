@@ -67,10 +67,7 @@ final class MessageSender {
             }
         }
         JmsFields envelope = envelope(message, destination, parsed, options);
-        CompletionListener listener =
-                completion == null && !mustAwait(message)
-                        ? new FailureReporter(message.getJMSMessageID())
-                        : completion;
+        boolean awaits = completion == null && mustAwait(message);
         byte[] body = envelope.get(JmsField.BODY, new byte[0]);
         checkSize("body", body.length, JmsProtocol.BODY_BYTES_MAX);
         JmsExceptions.Action confirmation = () -> {};
@@ -91,14 +88,22 @@ final class MessageSender {
             // the
             // destination's owner has disconnected, only this send fails, not the whole
             // transaction.
-            confirmation = work.send(copies, !hasTemporary, listener == null);
+            confirmation = work.send(copies, !hasTemporary, awaits);
         }
-        if (listener == null || work.isTransacted()) {
+        if (awaits || work.isTransacted()) {
             confirmation.run();
             confirmation = () -> {};
         }
-        if (listener != null) {
-            asyncSends.add(confirmation, pendingBytes, message, listener);
+        if (completion != null) {
+            asyncSends.add(confirmation, pendingBytes, message, completion);
+        } else if (!awaits) {
+            // The application may reuse the message, which then has another id.
+            String action = "The send of " + message.getJMSMessageID();
+            asyncSends.add(
+                    confirmation,
+                    pendingBytes,
+                    () -> {},
+                    e -> connection.lateFailures.add(action, e));
         }
     }
 
@@ -106,26 +111,6 @@ final class MessageSender {
         return connection.url.blocksOnNonPersistentSend()
                 || work.isTransacted()
                 || stamped.getJMSDeliveryMode() == DeliveryMode.PERSISTENT;
-    }
-
-    /** Completes a send for which the application neither waits nor has a listener. */
-    private final class FailureReporter implements CompletionListener {
-        /** The application may reuse the message, which then has another id. */
-        private final String messageId;
-
-        FailureReporter(String messageId) {
-            this.messageId = messageId;
-        }
-
-        @Override
-        public void onCompletion(Message message) {
-            // Only failures are reported.
-        }
-
-        @Override
-        public void onException(Message message, Exception failure) {
-            connection.lateFailures.add("The send of " + messageId, (JMSException) failure);
-        }
     }
 
     /** Sets a message's headers, and returns its envelope for the destination's first target. */

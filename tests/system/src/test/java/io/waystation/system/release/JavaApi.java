@@ -141,7 +141,10 @@ final class JavaApi {
                         .filter(JavaApi::isApi)
                         .toList()) {
             String signature = signature(method, method.toGenericString());
-            facts.add((Modifier.isAbstract(method.getModifiers()) ? ABSTRACT : ": ") + signature);
+            // Users of an annotation need not give an element that has a default.
+            boolean isRequired =
+                    Modifier.isAbstract(method.getModifiers()) && method.getDefaultValue() == null;
+            facts.add((isRequired ? ABSTRACT : ": ") + signature);
         }
         for (Field field : Stream.of(type.getDeclaredFields()).filter(JavaApi::isApi).toList()) {
             // Compilers copy constants into callers, so their values are part of the API.

@@ -3,9 +3,7 @@ package io.waystation.broker.group.produce;
 import io.waystation.broker.group.format.Names;
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.state.Overlay;
-import io.waystation.wire.message.MessageProperties;
-import io.waystation.wire.message.Priority;
-import io.waystation.wire.message.PropertyName;
+import io.waystation.broker.limits.PlacementProperties;
 
 import java.nio.ByteBuffer;
 
@@ -16,15 +14,15 @@ final class PriorityQueues {
     /** Returns the queue of a send to a priority topic. */
     static int queueId(SendCommand command, TopicSettings topic) {
         ByteBuffer properties = command.messages().getFirst().properties();
-        if (MessageProperties.has(properties, PropertyName.SHARDING_KEY)
+        if (PlacementProperties.hasShardingKey(properties)
                 && command.queueId() != SendCommand.ANY_QUEUE) {
             return command.queueId();
         }
-        int priority = Priority.parse(MessageProperties.get(properties, Priority.PROPERTY));
+        int priority = PlacementProperties.priority(properties);
         // A client's batch is stored in one queue whatever its priorities are. Only the broker
         // sends batches to a retry topic, and those have one priority.
         boolean isUniform = command.messages().size() == 1 || Names.isRetry(topic.name());
-        if (priority != Priority.NONE && isUniform) {
+        if (priority >= 0 && isUniform) {
             return Math.min(priority, topic.targetQueues() - 1);
         }
         return command.hasChosenQueue() ? command.queueId() : 0;
