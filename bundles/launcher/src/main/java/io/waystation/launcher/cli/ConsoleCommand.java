@@ -123,7 +123,7 @@ public abstract class ConsoleCommand implements Callable<Integer> {
         return isShownAsTime(column) ? Table.time(value, "-") : text(value);
     }
 
-    private static String text(JsonNode value) {
+    private String text(JsonNode value) {
         if (!value.isContainerNode()) {
             return value.asText().isEmpty() ? "-" : value.asText();
         }
@@ -134,7 +134,9 @@ public abstract class ConsoleCommand implements Callable<Integer> {
         } else {
             value.forEach(part -> parts.add(part.asText()));
         }
-        return parts.isEmpty() ? "-" : String.join("+", parts);
+        // A value such as PUB|SUB is hard to tell from the next key after a plus sign.
+        String separator = value.isObject() && !isPiped() ? ", " : "+";
+        return parts.isEmpty() ? "-" : String.join(separator, parts);
     }
 
     /** Returns the timeout for each request. */

@@ -228,7 +228,8 @@ final class KeyRotationTest {
                     secret.getValue(),
                     Objects.requireNonNull(access().rules().users().get(user)).secretKey());
             run(send + keys);
-            run(send + file(printed));
+            assertEquals(
+                    "Client user " + user + " has the secret key from " + keys + ".\n", printed);
         }
 
         addUser("earlier", "\"12345678\"");

@@ -151,6 +151,26 @@ class MonitoredNodeTest {
     }
 
     @Test
+    void aPipeGetsASuppliedKeyAndPermissionsWithoutSpaces() throws Exception {
+        String keys = "accessKey: shop\nsecretKey: shop-password\n";
+        Path file = Files.writeString(NODE.directory().resolve("shop.keys"), keys);
+        String users = "WAYSTATION_PASSWORD='" + PASSWORD + "' waystation client-user ";
+        String create = "create shop --topic a=PUB --topic b=SUB --user admin --keys " + file;
+        assertEquals(keys, shell(users + create));
+
+        String piped = shell(users + "list --user admin");
+        assertTrue(piped.contains("a=PUB+b=SUB"), piped);
+        String shown =
+                run(
+                        Map.of("WAYSTATION_PASSWORD", PASSWORD),
+                        "client-user",
+                        "list",
+                        "--user",
+                        "admin");
+        assertTrue(shown.contains("a=PUB, b=SUB"), shown);
+    }
+
+    @Test
     void aResetWarnsOfAnUnknownGroup() {
         CommandLine.Outcome reset =
                 CommandLine.runOnNode(

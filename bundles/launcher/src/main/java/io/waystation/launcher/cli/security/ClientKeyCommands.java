@@ -82,8 +82,8 @@ final class ClientKeyCommands {
             if (keys != null) {
                 body.put("secretKey", ClientUserCommand.secretKey(keys));
             }
-            ClientUserCommand.printKeys(
-                    this, client.post(ClientUserCommand.path(accessKey) + "/rotate-key", body));
+            JsonNode rotated = client.post(ClientUserCommand.path(accessKey) + "/rotate-key", body);
+            ClientUserCommand.printKeys(this, rotated, keys);
         }
     }
 

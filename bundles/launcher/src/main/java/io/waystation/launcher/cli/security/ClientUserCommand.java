@@ -62,16 +62,21 @@ public final class ClientUserCommand extends CommandGroup {
         }
     }
 
-    /** Prints a response with an access key and a secret key as a keys file. */
-    static void printKeys(ConsoleCommand command, JsonNode keys) {
+    /**
+     * Prints the keys in the format of a keys file. A terminal does not show a secret key that the
+     * user has supplied, which may be an application's password.
+     */
+    static void printKeys(ConsoleCommand command, JsonNode keys, @Nullable Path supplied) {
         String accessKey = keys.path("accessKey").asText();
-        command.out()
-                .print(
-                        command.isJson()
-                                ? keys + System.lineSeparator()
-                                : new Credentials(accessKey, keys.path("secretKey").asText())
-                                        .text());
-        command.out().flush();
+        PrintWriter out = command.out();
+        if (command.isJson()) {
+            out.println(keys);
+        } else if (supplied != null && !command.isPiped()) {
+            out.println("Client user " + accessKey + " has the secret key from " + supplied + ".");
+        } else {
+            out.print(new Credentials(accessKey, keys.path("secretKey").asText()).text());
+        }
+        out.flush();
     }
 
     static String path(String accessKey) {
@@ -149,7 +154,7 @@ public final class ClientUserCommand extends CommandGroup {
             if (keys != null) {
                 body.put("secretKey", secretKey(keys));
             }
-            printKeys(this, client.post(PATH, body));
+            printKeys(this, client.post(PATH, body), keys);
         }
     }
 
