@@ -18,7 +18,13 @@ public final class Measurements {
 
     private static final double PERCENT = 100;
 
+    private static final List<Measure> TRAFFIC =
+            List.of(Measure.MESSAGES_IN, Measure.MESSAGES_OUT, Measure.LATENCY);
+
     private final Map<String, LogEnd> ends = new HashMap<>();
+
+    /** The node of each group's master at the previous sample, if it had one. */
+    private final Map<String, String> masters = new HashMap<>();
 
     /** The bytes written to a group's log, without its gaps, at a point in time. */
     private record LogEnd(long atMs, long position) {}
@@ -32,6 +38,7 @@ public final class Measurements {
     public Map<Series, Double> sample(long atMs, Map<String, List<ReplicaFacts>> reports) {
         Map<Series, Double> values = new HashMap<>();
         reports.forEach((group, replicas) -> addGroup(values, group, replicas));
+        reports.forEach((group, replicas) -> omitUnknownTraffic(values, group, replicas));
         reports.forEach((group, replicas) -> addGrowth(values, group, replicas, atMs));
         return values;
     }
@@ -60,6 +67,27 @@ public final class Measurements {
                         new Series(Measure.LAG, group + "@" + node),
                         (double) Math.max(0, master.logged() - replica.logged()));
             }
+        }
+    }
+
+    /**
+     * Omits a group's traffic if the master of the previous sample no longer responds. That master
+     * has counted the traffic until it failed, so the other replicas would report a false zero.
+     */
+    private void omitUnknownTraffic(
+            Map<Series, Double> values, String group, List<ReplicaFacts> replicas) {
+        String previous = masters.remove(group);
+        List<String> responding =
+                replicas.stream()
+                        .filter(replica -> replica.state() != Replica.State.SILENT)
+                        .map(ReplicaFacts::node)
+                        .toList();
+        if (previous != null && !responding.contains(previous)) {
+            TRAFFIC.forEach(measure -> values.remove(new Series(measure, group)));
+        }
+        ReplicaFacts master = GroupReader.newest(replicas);
+        if (master.state() == Replica.State.MASTER) {
+            masters.put(group, master.node());
         }
     }
 

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 final class MeasurementsTest {
 
@@ -52,6 +53,23 @@ final class MeasurementsTest {
                 measurements.sample(10_000, Map.of("g1", List.of(slave, master)));
         assertEquals(100.0, values.get(new Series(Measure.LAG, "g1@n1")));
         assertEquals(10.0, values.get(new Series(Measure.BYTES_IN, "g1")));
+    }
+
+    @Test
+    void theTrafficOfAFailedMasterIsUnknownForOneSample() {
+        Measurements measurements = new Measurements();
+        Series sent = new Series(Measure.MESSAGES_IN, "g1");
+        ReplicaFacts slave = report("n2", "slave", 900);
+        Map<String, List<ReplicaFacts>> healthy =
+                Map.of("g1", List.of(report("n1", "master", 900), slave));
+        Map<String, List<ReplicaFacts>> failed =
+                Map.of("g1", List.of(new ReplicaFacts("n1:10911", Map.of()), slave));
+
+        assertEquals(12.5, measurements.sample(0, healthy).get(sent));
+        assertEquals(
+                Set.of(new Series(Measure.DISK, "n2"), new Series(Measure.HEAP, "n2")),
+                measurements.sample(10_000, failed).keySet());
+        assertEquals(0.0, measurements.sample(20_000, failed).get(sent));
     }
 
     @Test
