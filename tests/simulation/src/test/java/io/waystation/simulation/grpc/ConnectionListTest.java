@@ -316,17 +316,25 @@ final class ConnectionListTest {
     }
 
     @Test
-    void theNodesOwnConnectionsComeLastInEveryOrder() {
-        for (ConnectionOrder order : ConnectionOrder.values()) {
-            List<Boolean> areOwn =
-                    api()
-                            .get("/connections?order=" + order)
-                            .path("connections")
-                            .findValuesAsText("user")
-                            .stream()
-                            .map(ClientAccess.NODE_USER::equals)
-                            .toList();
-            assertEquals(areOwn.stream().sorted().toList(), areOwn, order::name);
+    void theNodesOwnConnectionsComeLastInEveryOrder() throws Exception {
+        try (JMSContext jms =
+                new WaystationConnectionFactory("waystation://" + nodes.nameServer())
+                        .createContext(GrpcNode.USER, GrpcNode.SECRET)) {
+            jms.setClientID("newest");
+            jms.createProducer().send(jms.createQueue("newest"), "last");
+            awaitOne("newest");
+            for (ConnectionOrder order : ConnectionOrder.values()) {
+                List<Boolean> areOwn =
+                        api()
+                                .get("/connections", Map.of("order", order.name()))
+                                .path("connections")
+                                .findValuesAsText("user")
+                                .stream()
+                                .map(ClientAccess.NODE_USER::equals)
+                                .toList();
+                assertEquals(List.of(false, true), areOwn.stream().distinct().toList());
+                assertEquals(areOwn.stream().sorted().toList(), areOwn, order::name);
+            }
         }
     }
 
