@@ -90,6 +90,13 @@ final class GroupLink implements AutoCloseable {
     private Text problem(@Nullable SiteStatus status) {
         Text control = Objects.requireNonNull(controlProblem.get());
         Text problem = control.isEmpty() ? Objects.requireNonNull(transferProblem.get()) : control;
+        // Other nodes read a divergence from this text, so a passing failure must not replace it.
+        if (status != null
+                && fetcher.hasDiverged(status)
+                && !problem.toString().startsWith(MirrorFetcher.DIVERGED)) {
+            Text diverged = Text.plain(MirrorFetcher.DIVERGED);
+            return problem.isEmpty() ? diverged : Text.concat(diverged, ". ", problem);
+        }
         boolean isFollowing =
                 status != null && status.isMaster() && status.role() == SiteRole.MIRROR;
         return problem.isEmpty() && isFollowing && context.isDiskStalled().getAsBoolean()

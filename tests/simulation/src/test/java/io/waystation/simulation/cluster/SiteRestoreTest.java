@@ -143,7 +143,13 @@ class SiteRestoreTest {
         Map<Long, String> second = sites.a.send("again", 30);
         sites.await("the advice", () -> sites.b.state().detail().contains("fail over"));
         sites.a.stop();
-        assertEquals(DisasterRecovery.Lag.UNKNOWN, sites.b.state().lag());
+        sites.await(
+                "the loss of the primary",
+                () -> {
+                    DisasterRecovery.LinkState link = sites.b.state();
+                    assertEquals(DisasterRecovery.Lag.UNKNOWN, link.lag(), link::detail);
+                    return link.state().equals("disconnected");
+                });
         assertEquals(-1, sites.b.link().previewFailover(GROUP, "b").lostMessages());
         sites.b.link().failover(GROUP, "b");
         Map<Long, String> later = sites.b.send("later", 1);
