@@ -45,7 +45,7 @@ public final class ProbeProcessor implements AutoCloseable {
     public void probe(RemotingChannel channel, RemotingCommand request) {
         Probe probe = new Probe(channel, request);
         if (context.replica().status().role() == GroupStatus.Role.MASTER) {
-            master.whenWritable(probe::admitted, probe::refused);
+            master.whenCommittable(probe::admitted, probe::refused);
         } else {
             probe.succeed(false);
         }

@@ -176,6 +176,36 @@ final class ClientProbesTest {
         cluster.handOverTo(cluster.ids().get(isMaster ? 0 : 1));
         awaitResult("AVAILABLE");
 
+        assertTheFirstNodeRecordsTheLossOfTheOthers();
+    }
+
+    @Test
+    void anIdleMasterThatCannotCommitIsAnOutage() throws Exception {
+        start(Map.of());
+        cluster.handOverTo(cluster.ids().getFirst());
+        cluster.await("all replicas", () -> get("/broker-groups/g1").path("inSync").size() == 3);
+
+        // Without a controller, the master cannot remove the first slave from the in-sync set.
+        cluster.network().cut(cluster.nodes.get(1).id(), cluster.nodes.get(2).id());
+        cluster.network().cut(cluster.nodes.get(0).id(), cluster.nodes.get(1).id());
+        cluster.network().cut(cluster.nodes.get(0).id(), cluster.nodes.get(2).id());
+
+        assertTheFirstNodeRecordsTheLossOfTheOthers();
+        assertTrue(get("/cluster/probes").toString().contains("REFUSED"));
+    }
+
+    @Test
+    void aNodeThatHasNotYetSeenTheMasterRecordsTheOutage() throws Exception {
+        start(Map.of());
+        cluster.handOverTo(cluster.ids().get(1));
+        cluster.nodes.getFirst().stop();
+        cluster.start(0);
+        awaitResult("AVAILABLE");
+
+        assertTheFirstNodeRecordsTheLossOfTheOthers();
+    }
+
+    private void assertTheFirstNodeRecordsTheLossOfTheOthers() throws Exception {
         cluster.nodes.get(1).kill();
         cluster.nodes.get(2).kill();
 

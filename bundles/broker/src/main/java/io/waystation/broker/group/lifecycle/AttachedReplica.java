@@ -39,6 +39,9 @@ final class AttachedReplica implements AutoCloseable {
      */
     private final Set<String> reportedDrops = new HashSet<>();
 
+    /** The peers that have sent nothing since their connection closed. */
+    private final Set<NodeId> disconnected = new HashSet<>();
+
     private final ReplicationStrategy strategy;
     private final ReplicaContext context;
     private final DecisionTracker decisions;
@@ -85,7 +88,28 @@ final class AttachedReplica implements AutoCloseable {
         }
     }
 
+    void disconnected(NodeId peer) {
+        disconnected.add(peer);
+        replica.disconnected(peer);
+    }
+
+    /** Returns whether a master is certain that it is the only one. */
+    boolean isConfirmed(Term term, long nowNs) {
+        long leaseNs = decisions.leaseUntilNs(term);
+        return strategy.isSelfElected() || (leaseNs != Long.MIN_VALUE && nowNs - leaseNs < 0);
+    }
+
+    /**
+     * Returns whether a master cannot commit, because it has lost an in-sync replica and needs the
+     * controller to continue without it. The strategy notices that only once a write has waited.
+     */
+    boolean isStranded(Term term) {
+        return !isConfirmed(term, context.environment().clock().monotonicNs())
+                && inSync(true).stream().anyMatch(disconnected::contains);
+    }
+
     void receive(NodeId from, ByteBuffer message) {
+        disconnected.remove(from);
         try {
             replica.receive(from, message);
         } catch (WaystationException e) {

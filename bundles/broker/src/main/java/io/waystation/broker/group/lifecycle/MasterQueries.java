@@ -48,6 +48,23 @@ public final class MasterQueries {
                 refused::accept);
     }
 
+    /** Like {@link #whenWritable}, but also refuses if the accepted write could not commit. */
+    public void whenCommittable(Runnable action, Consumer<Refusal> refused) {
+        whenWritable(
+                () -> {
+                    if (Objects.requireNonNull(lifecycle.attached()).isStranded(lifecycle.term())) {
+                        refused.accept(
+                                new Refusal(
+                                        Refusal.Reason.BUSY,
+                                        "the master has lost both an in-sync replica and the"
+                                                + " controller"));
+                    } else {
+                        action.run();
+                    }
+                },
+                refused);
+    }
+
     /**
      * Replies with a queue's end offset, including the messages that this master has written but
      * not applied yet. Refused unless this replica is master.

@@ -218,7 +218,7 @@ public final class ReplicaLifecycle {
 
     void disconnected(NodeId peer) {
         if (attached != null) {
-            attached.replica().disconnected(peer);
+            attached.disconnected(peer);
         }
     }
 

@@ -119,9 +119,7 @@ public final class ReplicaView {
         if (attached == null || !lifecycle.isMaster()) {
             return MasterClaim.NONE;
         }
-        long leaseNs = attached.decisions().leaseUntilNs(lifecycle.term());
-        if (attached.strategy().isSelfElected()
-                || (leaseNs != Long.MIN_VALUE && nowNs - leaseNs < 0)) {
+        if (attached.isConfirmed(lifecycle.term(), nowNs)) {
             return MasterClaim.CONFIRMED;
         }
         try {

@@ -39,8 +39,13 @@ final class GroupProbe implements AutoCloseable {
         this.shared = shared;
     }
 
-    /** Starts and stops probes as the route requires. */
-    void follow(RouteProbe.Routes routes, ProbeReports reports) {
+    /**
+     * Starts and stops probes as the route requires.
+     *
+     * @param hasStarted whether the group is known to have had a master, even if this node has
+     *     never seen it in a route
+     */
+    void follow(RouteProbe.Routes routes, ProbeReports reports, boolean hasStarted) {
         Map<Long, Target> targets = new HashMap<>();
         BrokerData route = routes.groups().get(group);
         if (route != null) {
@@ -70,7 +75,8 @@ final class GroupProbe implements AutoCloseable {
         }
         if (lacksMaster()) {
             masterPort().ifPresent(PortProbe::wake);
-        } else {
+        }
+        if (!lacksMaster() || (hasStarted && masterSeenNs.isEmpty())) {
             masterSeenNs = OptionalLong.of(System.nanoTime());
             masterSeenMs = shared.clock().wallMs();
         }

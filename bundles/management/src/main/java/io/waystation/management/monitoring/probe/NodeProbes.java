@@ -32,10 +32,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -94,6 +96,9 @@ public final class NodeProbes implements ClientPortHealth, NodeAlarmSource, Stat
     /** Created when the node first has a peer. Confined to {@link #rounds}. */
     private @Nullable Prober prober;
 
+    /** The groups that any node has reported as available. Confined to {@link #rounds}. */
+    private final Set<String> started = new HashSet<>();
+
     @Activate
     public NodeProbes(
             Settings settings,
@@ -150,7 +155,7 @@ public final class NodeProbes implements ClientPortHealth, NodeAlarmSource, Stat
             prober = newProber.get();
         }
         if (prober != null) {
-            reports.publish(prober.update(served(reports.current()), endpoints()));
+            reports.publish(prober.update(served(reports.current()), started, endpoints()));
             updateOutages();
         }
     }
@@ -166,8 +171,13 @@ public final class NodeProbes implements ClientPortHealth, NodeAlarmSource, Stat
     }
 
     private void updateOutages() {
+        List<Observation> verdicts = verdicts();
+        started.retainAll(verdicts.stream().map(Observation::group).toList());
+        verdicts.stream()
+                .filter(verdict -> verdict.result() == ProbeResult.AVAILABLE)
+                .forEach(verdict -> started.add(verdict.group()));
         if (prober != null) {
-            outages.update(transport.clock().wallMs(), verdicts());
+            outages.update(transport.clock().wallMs(), verdicts);
         }
     }
 

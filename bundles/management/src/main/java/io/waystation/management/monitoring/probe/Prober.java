@@ -12,6 +12,7 @@ import io.waystation.wire.net.TlsOptions;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -70,15 +71,22 @@ final class Prober implements AutoCloseable {
                         .followDns(true));
     }
 
-    /** Probes this node's share of the given groups from now on, and returns its report. */
-    ProbeReport update(List<String> served, List<LocalReplicas.Endpoint> endpoints) {
+    /**
+     * Probes this node's share of the given groups from now on, and returns its report.
+     *
+     * @param started the groups that are known to have had a master
+     */
+    ProbeReport update(
+            List<String> served, Set<String> started, List<LocalReplicas.Endpoint> endpoints) {
         if (usesTls != transport.tls().isEnabled()) {
             // A certificate that never named its host is no outage: many clients do not check.
             usesTls = !usesTls;
             retain(List.of());
             shared.reached().clear();
         }
-        routes.latest().ifPresentOrElse(latest -> follow(latest, served), () -> retain(List.of()));
+        routes.latest()
+                .ifPresentOrElse(
+                        latest -> follow(latest, served, started), () -> retain(List.of()));
         if (System.nanoTime() - reconnectedNs >= RECONNECT_NS) {
             reconnectNextMaster();
         }
@@ -98,14 +106,14 @@ final class Prober implements AutoCloseable {
         }
     }
 
-    private void follow(RouteProbe.Routes latest, List<String> served) {
+    private void follow(RouteProbe.Routes latest, List<String> served, Set<String> started) {
         String self = transport.self().value();
         ProbeReports reports = shared.reports().current();
         List<String> own = served.stream().filter(group -> reports.isProber(self, group)).toList();
         retain(own);
         for (String group : own) {
             groups.computeIfAbsent(group, _ -> new GroupProbe(group, self, shared))
-                    .follow(latest, reports);
+                    .follow(latest, reports, started.contains(group));
         }
     }
 
