@@ -160,7 +160,7 @@ store_jar() {
   unpacked=$(mktemp -d -p "$work")
   unzip -qq "$1" -d "$unpacked"
   # Only these embed enough to be worth the larger copy that the container extracts.
-  if [[ ${1##*/} =~ ^waystation-(backup-libraries|broker|management|webapp)- ]]; then
+  if [[ ${1##*/} =~ ^waystation-(backup-libraries|broker|lmdb-binding|management|raft|webapp)- ]]; then
     for nested in "$unpacked"/lib/*.jar; do
       store_jar "$nested"
     done
@@ -171,9 +171,9 @@ store_jar() {
   rm -r "$unpacked"
 }
 
-store_large_jars() {
+store_program_jars() {
   local jar
-  for jar in "$tree"/bundles/*/{h2,hazelcast,waystation}-*.jar "$tree"/lib/{jnr-constants,waystation}-*.jar; do
+  for jar in "$tree"/bundles/*/*.jar "$tree"/lib/*.jar; do
     store_jar "$jar"
   done
 }
@@ -331,7 +331,7 @@ results=$work/results
 mkdir "$results"
 
 stage_tree
-$fast || store_large_jars
+$fast || store_program_jars
 link_duplicates
 link_runtime
 find_dependencies
