@@ -53,6 +53,18 @@ final class Failures {
                 cause);
     }
 
+    /** Classifies the failure of a send's route lookup, which cannot have stored the message. */
+    static WaystationException ofRouteLookup(Throwable thrown) {
+        WaystationException failure = of(thrown);
+        return failure.mayHaveHappened()
+                ? new WaystationException(
+                        Failure.UNAVAILABLE,
+                        failure.responseCode(),
+                        failure.codedMessage(),
+                        failure)
+                : failure;
+    }
+
     private static Failure ofCall(CallException.Reason reason) {
         switch (reason) {
             case NOT_CONNECTED:

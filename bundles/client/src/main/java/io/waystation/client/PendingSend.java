@@ -86,6 +86,11 @@ final class PendingSend {
         lastFailure = failure;
     }
 
+    /** Records why no attempt can be made. The outcome of an earlier attempt stays unknown. */
+    synchronized void lacksRoute(WaystationException reason) {
+        lastFailure = reason;
+    }
+
     /** Returns whether an attempt may have stored the message. */
     synchronized boolean isUncertain() {
         return uncertain;

@@ -167,7 +167,7 @@ public final class Producer implements AutoCloseable {
         }
         TopicRoute route = core.routes().cached(topic);
         if (route == null) {
-            route = Failures.await(core.routes().forSending(topic), options.timeoutMs());
+            route = awaitRoute(topic);
         }
         List<MessageQueue> queues = route.permitted();
         if (queues.isEmpty()) {
@@ -175,6 +175,14 @@ public final class Producer implements AutoCloseable {
         }
         MessageQueue queue = queues.get(Math.floorMod(key.hashCode(), queues.size()));
         return lane(queue, topic, queue, false);
+    }
+
+    private TopicRoute awaitRoute(String topic) {
+        try {
+            return Failures.await(core.routes().forSending(topic), options.timeoutMs());
+        } catch (WaystationException e) {
+            throw Failures.ofRouteLookup(e);
+        }
     }
 
     private Lane lane(Object name, String topic, @Nullable MessageQueue queue, boolean unbatched) {

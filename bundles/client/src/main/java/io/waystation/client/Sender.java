@@ -75,6 +75,12 @@ final class Sender {
             attempt(batch, route);
             return;
         }
+        if (batch.attempts == 0) {
+            WaystationException waiting =
+                    new WaystationException(
+                            Failure.UNAVAILABLE, "no name server has responded yet");
+            batch.sends.forEach(send -> send.lacksRoute(waiting));
+        }
         core.routes()
                 .forSending(batch.lane.topic)
                 .whenComplete(
@@ -82,7 +88,7 @@ final class Sender {
                             if (thrown == null) {
                                 attempt(batch, found);
                             } else {
-                                failed(batch, null, Failures.of(thrown));
+                                failed(batch, null, Failures.ofRouteLookup(thrown));
                             }
                         });
     }
@@ -290,11 +296,20 @@ final class Sender {
         }
     }
 
+    /**
+     * Retries or fails a batch.
+     *
+     * @param queue the queue of the failed request, or null if no request could be made
+     */
     private void failed(
             SendBatch batch, @Nullable MessageQueue queue, WaystationException failure) {
         batch.attempts++;
         for (PendingSend send : batch.sends) {
-            send.attemptFailed(failure);
+            if (queue == null) {
+                send.lacksRoute(failure);
+            } else {
+                send.attemptFailed(failure);
+            }
         }
         if (failure.failure() == Failure.REFUSED
                 && !mayBeStaleRoute(failure)

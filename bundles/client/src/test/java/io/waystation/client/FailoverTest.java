@@ -2,6 +2,7 @@ package io.waystation.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.client.FakeBroker.SendBehavior;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
 /** Tests client behavior when a new master takes over a broker group at a different address. */
@@ -262,6 +264,42 @@ class FailoverTest {
             sends.forEach(send -> expected.add("m" + expected.size()));
             assertEquals(expected, bodies);
         }
+    }
+
+    @Test
+    void aSendIsReportedAsResentAfterATimeWithoutMaster() throws Exception {
+        try (FakeCluster cluster = new FakeCluster(1)) {
+            CompletableFuture<SendReceipt> send = loseResponseAndMaster(cluster);
+            cluster.failOver();
+            cluster.withoutMasters(false);
+
+            assertTrue(send.get(PROMPT_NS, TimeUnit.NANOSECONDS).resent());
+        }
+    }
+
+    @Test
+    void anOutcomeStaysUnknownAfterATimeWithoutMaster() {
+        try (FakeCluster cluster = new FakeCluster(1)) {
+            CompletableFuture<SendReceipt> send = loseResponseAndMaster(cluster);
+            cluster.failOver().sendBehavior = header -> SendBehavior.ILLEGAL;
+            cluster.withoutMasters(false);
+
+            CompletionException thrown = assertThrows(CompletionException.class, send::join);
+            assertEquals(Failure.UNCERTAIN, Failures.of(thrown).failure());
+        }
+    }
+
+    /** Returns a send whose only request had no response, and whose retries find no master. */
+    private static CompletableFuture<SendReceipt> loseResponseAndMaster(FakeCluster cluster) {
+        cluster.broker().sendBehavior = header -> SendBehavior.HANG;
+        Waystation client = cluster.client(options(cluster).routeRefreshMs(20));
+        CompletableFuture<SendReceipt> send = client.producer(producer()).sendAsync(MESSAGE);
+        FakeCluster.await("the request", () -> cluster.broker().sendRequests.get() == 1);
+        cluster.withoutMasters(true);
+        awaitRoutes(cluster);
+        cluster.broker().closeHungConnections();
+        awaitRoutes(cluster);
+        return send;
     }
 
     private static void awaitRoutes(FakeCluster cluster) {

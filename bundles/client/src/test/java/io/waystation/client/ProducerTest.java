@@ -10,6 +10,7 @@ import io.waystation.client.FakeBroker.SendBehavior;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -66,6 +67,23 @@ class ProducerTest {
             assertEquals(
                     List.of("earlier", "later"),
                     cluster.broker().stored.stream().map(FakeBroker.Stored::body).toList());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 100_000})
+    void aSilentNameServerMakesASendUnavailable(int callTimeoutMs) {
+        try (FakeCluster cluster = new FakeCluster(1)) {
+            cluster.routeDelay = new CompletableFuture<>();
+            ClientOptions options =
+                    ClientOptions.of(cluster.nameServer()).callTimeoutMs(callTimeoutMs);
+            Producer producer =
+                    cluster.client(options).producer(FakeCluster.producer().timeoutMs(200));
+
+            for (Message message : List.of(MESSAGE, MESSAGE.withOrderingKey("key"))) {
+                assertEquals(Failure.UNAVAILABLE, failure(() -> producer.send(message)).failure());
+            }
+            cluster.routeDelay.complete(null);
         }
     }
 
