@@ -74,6 +74,9 @@ final class AccessControlTest extends ClientTest {
     private static final String PASSWORD = "correct horse 7";
     private static final int CONSOLE = FreePorts.allocate(1);
 
+    /** A JVM's first send loads 700 classes, which takes seconds while other tests start nodes. */
+    private static final int COLD_TIMEOUT_MS = 60_000;
+
     /**
      * The server under test. Its delay levels are shortened so that a failed message is redelivered
      * after one second.
@@ -277,10 +280,14 @@ final class AccessControlTest extends ClientTest {
 
     @Test
     void waystationClientSignsRequests() throws IOException {
-        ClientOptions options = ClientOptions.of(server().nameServer());
+        ClientOptions options =
+                ClientOptions.of(server().nameServer()).callTimeoutMs(COLD_TIMEOUT_MS);
+        var sender =
+                io.waystation.client.ProducerOptions.group("P")
+                        .timeoutMs(COLD_TIMEOUT_MS)
+                        .attemptTimeoutMs(COLD_TIMEOUT_MS);
         try (Waystation anonymous = Waystation.connect(options);
-                Producer producer =
-                        anonymous.producer(io.waystation.client.ProducerOptions.group("P"))) {
+                Producer producer = anonymous.producer(sender)) {
             WaystationException failure =
                     assertThrows(
                             WaystationException.class,
@@ -290,8 +297,7 @@ final class AccessControlTest extends ClientTest {
         }
         Queue<String> bodies = new ConcurrentLinkedQueue<>();
         try (Waystation client = Waystation.connect(options.credentials(Credentials.read(shop)));
-                Producer producer =
-                        client.producer(io.waystation.client.ProducerOptions.group("P"))) {
+                Producer producer = client.producer(sender)) {
             producer.send(Message.of(topic, "signed"));
             ConsumerOptions all =
                     ConsumerOptions.group(group).subscribe(topic).startFrom(StartFrom.earliest());
