@@ -69,7 +69,9 @@ final class ClientKeyCommands {
         @Option(
                 names = "--keys",
                 paramLabel = "FILE",
-                description = "File with the new secret key. If omitted, one is generated.")
+                description =
+                        "File with the new secret key, which a terminal does not show. If omitted,"
+                                + " one is generated.")
         private @Nullable Path keys;
 
         @Override

@@ -144,7 +144,7 @@ public final class ClientUserCommand extends CommandGroup {
         @Option(
                 names = "--keys",
                 paramLabel = "FILE",
-                description = "File with an existing secret key to use.")
+                description = "File with an existing secret key, which a terminal does not show.")
         private @Nullable Path keys;
 
         @Override
