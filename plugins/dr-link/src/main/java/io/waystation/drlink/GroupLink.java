@@ -201,7 +201,9 @@ final class GroupLink implements AutoCloseable {
         try {
             snapshots.expire();
             context.group().status().ifPresent(newGroups::register);
-            if (!seeding.step(progressed)) {
+            if (seeding.step(progressed)) {
+                fetcher.forgetDivergence();
+            } else {
                 fetcher.follow(progressed);
             }
             progressed.run();

@@ -55,6 +55,11 @@ final class MirrorFetcher {
         return own.role() == SiteRole.MIRROR && own.epoch().equals(divergedIn);
     }
 
+    /** Called while the log is being replaced. A slave would otherwise never learn of the end. */
+    void forgetDivergence() {
+        divergedIn = null;
+    }
+
     /**
      * Replicates from the other site until either site changes its master or this site's epoch
      * changes, or the connection breaks.

@@ -166,6 +166,36 @@ class SiteRestoreTest {
     }
 
     @Test
+    @Tag("full")
+    @Tag("dr")
+    void aFormerMasterOfTheMirrorReportsNoDivergenceAfterAReseed() throws Exception {
+        try (TwoSites sites = start("single", "sync", 3)) {
+            Backup backup = sites.a.backUp("backup");
+            sites.a.send("undone", 5);
+            sites.awaitMirrored();
+            sites.a.stop();
+            sites.a.restore(backup, 0);
+            sites.a.start();
+            Map<Long, String> expected = sites.a.send("again", 10);
+            sites.await("the advice", () -> sites.b.state().detail().contains("fail over"));
+            NodeId former = sites.b.master();
+            NodeId next =
+                    sites.b.nodes.stream()
+                            .filter(node -> !node.equals(former))
+                            .findFirst()
+                            .orElseThrow();
+            sites.b.controller.handOver(next);
+            sites.await("the handover", () -> sites.b.master().equals(next));
+
+            sites.a.link().reseed(GROUP, "b");
+
+            sites.awaitMirrored();
+            assertEquals("mirroring", sites.a.state().state());
+            assertEquals(expected, sites.a.read());
+        }
+    }
+
+    @Test
     void aRestoreFromBeforeTwoSwitchoversIsKeptByAReseed() throws Exception {
         aRestoreFromAnEarlierEpochIsKeptByAReseed(false, 3);
     }
