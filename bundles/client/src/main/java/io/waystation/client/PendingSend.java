@@ -71,6 +71,10 @@ final class PendingSend {
         if (hasFailed) {
             return false;
         }
+        if (attempts == 0) {
+            // The route has arrived, so its absence no longer explains a timeout.
+            lastFailure = null;
+        }
         resent = resent || uncertain;
         uncertain = true;
         attempts++;
