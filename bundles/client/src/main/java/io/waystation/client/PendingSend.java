@@ -71,10 +71,6 @@ final class PendingSend {
         if (hasFailed) {
             return false;
         }
-        if (attempts == 0) {
-            // The route has arrived, so its absence no longer explains a timeout.
-            lastFailure = null;
-        }
         resent = resent || uncertain;
         uncertain = true;
         attempts++;
@@ -125,6 +121,22 @@ final class PendingSend {
      */
     void fail() {
         future.completeExceptionally(decideFailure());
+    }
+
+    /**
+     * Fails this send at its deadline.
+     *
+     * @param hasRoute whether the route of its topic is known
+     */
+    void expire(boolean hasRoute) {
+        synchronized (this) {
+            if (!hasRoute && attempts == 0 && lastFailure == null) {
+                lastFailure =
+                        new WaystationException(
+                                Failure.UNAVAILABLE, "no name server has responded yet");
+            }
+        }
+        fail();
     }
 
     private synchronized WaystationException decideFailure() {

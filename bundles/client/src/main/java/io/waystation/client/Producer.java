@@ -255,18 +255,18 @@ public final class Producer implements AutoCloseable {
     private void failExpired() {
         long nowNs = System.nanoTime();
         for (Lane lane : lanes.values()) {
-            fail(lane.expire(nowNs));
+            fail(lane.expire(nowNs), core.routes().cached(lane.topic) != null);
         }
     }
 
-    private void fail(Lane.Expired expired) {
+    private void fail(Lane.Expired expired, boolean hasRoute) {
         for (PendingSend send : expired.inFlight) {
-            core.callback(send::fail);
+            core.callback(() -> send.expire(hasRoute));
         }
         if (!expired.queued.isEmpty()) {
             core.callback(
                     () -> {
-                        expired.queued.forEach(PendingSend::fail);
+                        expired.queued.forEach(send -> send.expire(hasRoute));
                         release(expired.queued);
                     });
         }

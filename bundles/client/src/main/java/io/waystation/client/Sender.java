@@ -75,12 +75,6 @@ final class Sender {
             attempt(batch, route);
             return;
         }
-        if (batch.attempts == 0) {
-            WaystationException waiting =
-                    new WaystationException(
-                            Failure.UNAVAILABLE, "no name server has responded yet");
-            batch.sends.forEach(send -> send.lacksRoute(waiting));
-        }
         core.routes()
                 .forSending(batch.lane.topic)
                 .whenComplete(

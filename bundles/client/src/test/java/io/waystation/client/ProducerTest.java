@@ -88,18 +88,6 @@ class ProducerTest {
     }
 
     @Test
-    void anUnansweredRequestDoesNotBlameTheRoute() {
-        PendingSend send = new PendingSend(MESSAGE, System.currentTimeMillis(), 0, true);
-        send.lacksRoute(new WaystationException(Failure.UNAVAILABLE, "no route"));
-        assertTrue(send.tryStartAttempt());
-        send.fail();
-
-        assertEquals(
-                "outcome unknown after 1 attempt(s): no response yet",
-                failure(send.future::join).getMessage());
-    }
-
-    @Test
     void batchesConcurrentSendsAndStoresAll() {
         try (FakeCluster cluster = new FakeCluster(1)) {
             Producer producer = cluster.client().producer(FakeCluster.producer());
