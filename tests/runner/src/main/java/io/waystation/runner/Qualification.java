@@ -5,7 +5,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.LocalTime;
 import java.time.ZoneId;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -121,7 +120,6 @@ public final class Qualification {
         } else {
             unrecorded.put(unit, new Row(unit, noted.status(), noted));
         }
-        LocalTime now = LocalTime.now(ZoneId.systemDefault()).truncatedTo(ChronoUnit.SECONDS);
-        System.err.println(now + " " + row(unit));
+        System.err.printf("%tT %s%n", LocalTime.now(ZoneId.systemDefault()), row(unit));
     }
 }
