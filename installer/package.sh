@@ -85,6 +85,7 @@ find_tools() {
   [[ ${formats[*]} != *image* ]] || require mmdebstrap mmdebstrap
   for jdk in "${JAVA_HOME:-}" /usr/lib/jvm/* /usr/lib64/jvm/* /opt/java/*; do
     if [[ -x $jdk/bin/jlink ]] && grep -qs '^JAVA_VERSION="25[."]' "$jdk/release"; then
+      export JAVA_HOME=$jdk
       return
     fi
   done
@@ -241,7 +242,7 @@ stage_system() {
   install -D -m 644 -t "$root/etc/waystation" "$tree"/etc/{jvm.options,logback.xml}
   install -D -m 644 -t "$share/applications" "$linux/waystation.desktop"
   gzip -9n < "$linux/waystation.1" > "$share/man/man1/waystation.1.gz"
-  JAVA_HOME=$jdk "$built/bin/waystation" completion | sed '1{/^#!/d}' > "$share/bash-completion/completions/waystation"
+  "$built/bin/waystation" completion | sed '1{/^#!/d}' > "$share/bash-completion/completions/waystation"
 }
 
 package_deb() {

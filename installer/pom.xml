@@ -435,7 +435,9 @@
             <configuration>
               <executable>sh</executable>
               <!-- The JDK that builds may be where nobody else looks for one. -->
-              <toolchainJavaHomeEnvName>JAVA_HOME</toolchainJavaHomeEnvName>
+              <environmentVariables>
+                <JAVA_HOME>${java.home}</JAVA_HOME>
+              </environmentVariables>
               <arguments>
                 <argument>${project.basedir}/src/store-classes.sh</argument>
                 <argument>${project.build.directory}/waystation</argument>

@@ -57,12 +57,13 @@ find_jdk() {
 jdk=
 find_jdk || fail "A JDK 25 is needed and none was found (JAVA_HOME, PATH, /usr/lib/jvm and the like):" \
   "get one from https://adoptium.net or your distribution and start again."
-command -v mvn > /dev/null || mvn() { JAVA_HOME=$jdk ./mvnw "$@"; }
+export JAVA_HOME=$jdk
+command -v mvn > /dev/null || mvn() { ./mvnw "$@"; }
 maven=$(mvn -version 2> /dev/null | sed -n 's/.*Apache Maven \([0-9]*\.[0-9]*\).*/\1/p' | head -n 1)
 case $maven in
-  [4-9].* | [1-9][0-9].* | 3.[89] | 3.[1-9][0-9]) ;;
+  [4-9].* | [1-9][0-9].* | 3.[1-9][0-9]) ;;
   '') fail "'mvn -version' does not work: run it, or './mvnw -version' if Maven is not installed, to see why." ;;
-  *) fail "Maven 3.8 or newer is needed, and 'mvn' is $maven: get a newer one from https://maven.apache.org." ;;
+  *) fail "Maven 3.10 or newer is needed, and 'mvn' is $maven: get a newer one from https://maven.apache.org." ;;
 esac
 
 # --- build ------------------------------------------------------------------------------------------------------
@@ -76,7 +77,7 @@ say "All files are created below $root/installer/target; the node's data is in $
 say
 say "1. Building, without tests (log: $work/build.log)"
 began=$SECONDS
-if ! JAVA25_HOME=$jdk mvn -q -B -ntp package -Dquick -T1C -pl installer,installer/quickstart -am > "$work/build.log" 2>&1; then
+if ! mvn -q -B -ntp package -Dquick -T1C -pl installer,installer/quickstart -am > "$work/build.log" 2>&1; then
   tail -n 30 "$work/build.log" >&2
   fail "The build failed; all of its output is in $work/build.log"
 fi
@@ -113,7 +114,7 @@ choose_port nameserver 9876 0
 choose_port broker 10911 "$nameserver"
 began=$SECONDS
 : > "$work/node.out"
-JAVA_HOME=$jdk installer/target/waystation/bin/waystation run --home "$home" \
+installer/target/waystation/bin/waystation run --home "$home" \
   -D nameserver.port="$nameserver" -D broker.port="$broker" > "$work/node.out" 2>&1 &
 node=$!
 until grep -q '^READY ' "$work/node.out"; do
@@ -193,7 +194,7 @@ say
 console=$(sed -n 's/.* console=\([^ ]*\).*/\1/p' <<< "$ready")
 if [ -n "$console" ]; then
   # There is no code once the first user exists.
-  if setup=$(JAVA_HOME=$jdk installer/target/waystation/bin/waystation setup-code --home "$home" 2> /dev/null); then
+  if setup=$(installer/target/waystation/bin/waystation setup-code --home "$home" 2> /dev/null); then
     say "5. Open the console, and choose a password: ${console%/}/setup#$setup"
   else
     say "5. Open the console: $console"

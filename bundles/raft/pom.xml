@@ -59,7 +59,7 @@
     <dependency>
       <groupId>org.ow2.asm</groupId>
       <artifactId>asm</artifactId>
-      <version>9.7.1</version>
+      <version>9.11.1</version>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

@@ -26,7 +26,7 @@
     <dependency>
       <groupId>org.apache.rocketmq</groupId>
       <artifactId>rocketmq-proto</artifactId>
-      <version>2.1.2</version>
+      <version>2.2.0</version>
       <exclusions>
         <exclusion>
           <groupId>*</groupId>

@@ -14,7 +14,7 @@
   <description>The console in a real browser against a real node; never shipped</description>
 
   <properties>
-    <selenium.version>4.52.0</selenium.version>
+    <selenium.version>4.55.0</selenium.version>
   </properties>
 
   <dependencies>

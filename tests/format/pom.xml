@@ -17,7 +17,7 @@
 
   <properties>
     <format>check</format>
-    <google-java-format.version>1.35.0</google-java-format.version>
+    <google-java-format.version>2.0.0</google-java-format.version>
   </properties>
 
   <profiles>
@@ -66,7 +66,7 @@
                   <goal>exec</goal>
                 </goals>
                 <configuration>
-                  <executable>java</executable>
+                  <executable>${java.home}/bin/java</executable>
                   <workingDirectory>${project.basedir}/../..</workingDirectory>
                   <arguments>
                     <argument>-XX:TieredStopAtLevel=1</argument>

@@ -55,7 +55,7 @@
     <dependency>
       <groupId>io.opentelemetry.javaagent</groupId>
       <artifactId>opentelemetry-javaagent</artifactId>
-      <version>2.33.0</version>
+      <version>2.34.0</version>
       <scope>test</scope>
     </dependency>
     <dependency>

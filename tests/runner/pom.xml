@@ -17,7 +17,7 @@
   <description>Runs the tests of all modules, after the last one is packaged; never shipped</description>
 
   <properties>
-    <jacoco.version>0.8.14</jacoco.version>
+    <jacoco.version>0.8.16</jacoco.version>
     <runsAllTests>true</runsAllTests>
     <!-- The cores to keep busy; 0 runs one JVM at a time. -->
     <test.cores>all</test.cores>
@@ -202,7 +202,7 @@
             </goals>
             <configuration>
               <skip>${runner.skip}</skip>
-              <executable>java</executable>
+              <executable>${java.home}/bin/java</executable>
               <workingDirectory>${project.basedir}/../..</workingDirectory>
               <arguments>
                 <argument>-XX:TieredStopAtLevel=1</argument>

@@ -34,7 +34,7 @@
     <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-jms</artifactId>
-      <version>7.0.11</version>
+      <version>7.1.1</version>
       <scope>test</scope>
     </dependency>
     <dependency>

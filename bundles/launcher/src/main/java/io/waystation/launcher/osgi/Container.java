@@ -71,7 +71,6 @@ public final class Container {
             container.framework.init(container.errors);
             BundleContext context = container.framework.getBundleContext();
             context.addFrameworkListener(container.errors);
-            context.addBundleListener(new ClassLockCleaner(context));
             for (BundleFiles.BundleFile file : BundleFiles.find(installation.bundles())) {
                 container.install(file, source);
             }

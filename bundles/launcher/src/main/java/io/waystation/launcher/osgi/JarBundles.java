@@ -4,7 +4,7 @@ import io.waystation.launcher.home.StartException;
 import io.waystation.launcher.host.FileErrors;
 import io.waystation.launcher.host.NativeLibraries;
 
-import org.apache.felix.framework.FrameworkFactory;
+import org.apache.felix.framework.Felix;
 import org.osgi.framework.launch.Framework;
 
 import java.io.IOException;
@@ -24,7 +24,7 @@ final class JarBundles implements BundleSource {
         } catch (IOException e) {
             throw new StartException(FileErrors.describe(e), e);
         }
-        return new FrameworkFactory().newFramework(properties);
+        return new Felix(properties);
     }
 
     /** Escapes '+', because Felix URL-decodes the location and would turn '+' into a space. */

@@ -75,7 +75,7 @@ final class SdkTest {
                 template.resolve("Application.java.txt"),
                 Files.createDirectories(project.resolve("src/main/java"))
                         .resolve("Application.java"));
-        maven(project, "org.apache.maven.plugins:maven-compiler-plugin:3.15.0:compile");
+        maven(project, "org.apache.maven.plugins:maven-compiler-plugin:3.16.0:compile");
         assertTrue(Files.exists(project.resolve("target/classes/Application.class")));
     }
 
