@@ -142,14 +142,13 @@ public final class ConsoleServer {
                 handler =
                         new Handler.Sequence(
                                 handler,
-                                new LazyHandler(
-                                        () ->
-                                                application(
-                                                        api.management(),
-                                                        ticker,
-                                                        key != null,
-                                                        console,
-                                                        anonymous)));
+                                new LazyHandler(() ->
+                                        application(
+                                                api.management(),
+                                                ticker,
+                                                key != null,
+                                                console,
+                                                anonymous)));
             }
             server.setHandler(handler(handler, key != null));
             server.setStopTimeout(STOP_TIMEOUT_MS);
@@ -205,9 +204,8 @@ public final class ConsoleServer {
         configuration.addCustomizer(
                 new SecureRequestCustomizer(false, false, STRICT_TRANSPORT_S, false));
         // A proxy must use HTTPS too: its headers do not exempt a plain request from the redirect.
-        configuration.addCustomizer(
-                (request, headers) ->
-                        request.isSecure() ? proxies.customize(request, headers) : request);
+        configuration.addCustomizer((request, headers) ->
+                request.isSecure() ? proxies.customize(request, headers) : request);
         HttpConnectionFactory http = new HttpConnectionFactory(configuration);
         SslContextFactory.Server context = new SslContextFactory.Server();
         context.setSslContext(key.context());

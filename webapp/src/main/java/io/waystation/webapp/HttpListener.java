@@ -157,7 +157,7 @@ final class HttpListener {
                     new ServiceTracker<>(
                             context, context.createFilter("(waystation.role=" + role + ")"), null);
             tracker.open();
-            Object unused = tracker.waitForService(ROLE_WAIT_MS_MAX);
+            Object _ = tracker.waitForService(ROLE_WAIT_MS_MAX);
             tracker.close();
         }
     }

@@ -100,12 +100,11 @@ final class OidcServlet extends HttpServlet {
                         .flatMap(Stream::of)
                         .filter(cookie -> cookie.getName().equals(cookieName(state)))
                         .findFirst();
-        ticket.ifPresent(
-                used -> {
-                    Cookie removal = cookie(request, used.getName(), "");
-                    removal.setMaxAge(0);
-                    response.addCookie(removal);
-                });
+        ticket.ifPresent(used -> {
+            Cookie removal = cookie(request, used.getName(), "");
+            removal.setMaxAge(0);
+            response.addCookie(removal);
+        });
         String[] carried = ticket.map(Cookie::getValue).orElse("").split(PAGE_SEPARATOR, 2);
         OidcSession session =
                 management.openIdConnect().finish(redirectUri(request), parameters, carried[0]);

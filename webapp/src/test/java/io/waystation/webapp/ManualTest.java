@@ -52,10 +52,8 @@ final class ManualTest {
         assertEquals(
                 List.of("/docs/tasks/upgrading-from-0.md", "/docs/reference/release-notes.md"),
                 Manual.contents().stream()
-                        .filter(
-                                path ->
-                                        !path.matches(
-                                                "/docs/(architecture|reference/(cli|settings)).md"))
+                        .filter(path ->
+                                !path.matches("/docs/(architecture|reference/(cli|settings)).md"))
                         .filter(path -> condition.matcher(Manual.page(path).text()).find())
                         .toList());
     }

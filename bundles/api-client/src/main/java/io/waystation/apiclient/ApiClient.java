@@ -58,7 +58,7 @@ public final class ApiClient implements AutoCloseable {
 
     private static String validated(String url) {
         try {
-            HttpRequest.Builder unused = HttpRequest.newBuilder(URI.create(url));
+            HttpRequest.Builder _ = HttpRequest.newBuilder(URI.create(url));
             return url;
         } catch (IllegalArgumentException e) {
             throw new ApiException(
@@ -96,7 +96,7 @@ public final class ApiClient implements AutoCloseable {
     public static void requireReady(String url, Path dataDirectory, Duration timeout) {
         ApiClient client = new ApiClient(url, timeout, trustingNode(dataDirectory));
         try {
-            JsonNode unused =
+            JsonNode _ =
                     client.send(HttpRequest.newBuilder(URI.create(client.url + "/health/ready")));
         } finally {
             client.http.shutdownNow();
@@ -110,8 +110,7 @@ public final class ApiClient implements AutoCloseable {
     private String localKey(Path dataDirectory) {
         // Wait until the node responds before reading its key file. A node writes a new key at each
         // start, and does so before it responds to any request.
-        HttpResponse<byte[]> unused =
-                exchange(HttpRequest.newBuilder(URI.create(url + "/health/live")));
+        HttpResponse<byte[]> _ = exchange(HttpRequest.newBuilder(URI.create(url + "/health/live")));
         try {
             return Files.readString(dataDirectory.resolve(LOCAL_KEY)).strip();
         } catch (IOException e) {
@@ -194,7 +193,7 @@ public final class ApiClient implements AutoCloseable {
     public byte[] download(String path) {
         HttpResponse<byte[]> response = exchange(request(path).GET());
         if (response.statusCode() > OK_MAX) {
-            JsonNode unused = parse(response);
+            JsonNode _ = parse(response);
         }
         return response.body();
     }
@@ -224,8 +223,7 @@ public final class ApiClient implements AutoCloseable {
         for (int attempt = 1; ; attempt++) {
             long revision = get("/configuration").path("revision").asLong();
             try {
-                JsonNode unused =
-                        post("/configuration", Map.of("changes", changes, "seen", revision));
+                JsonNode _ = post("/configuration", Map.of("changes", changes, "seen", revision));
                 return;
             } catch (ApiException e) {
                 if (!e.isConflict() || attempt == CONFIGURE_ATTEMPTS_MAX) {

@@ -96,12 +96,11 @@ final class ClientCore implements AutoCloseable {
      * changes on another name server.
      */
     private void nameServerConnected(String address, RemotingChannel channel) {
-        channel.onClose(
-                () -> {
-                    if (!closed) {
-                        schedule(() -> routes().refreshAll(), BACKOFF_MS_MAX);
-                    }
-                });
+        channel.onClose(() -> {
+            if (!closed) {
+                schedule(() -> routes().refreshAll(), BACKOFF_MS_MAX);
+            }
+        });
     }
 
     private void routeChanged(RemotingChannel channel, RemotingCommand request) {
@@ -119,12 +118,11 @@ final class ClientCore implements AutoCloseable {
 
     private void brokerConnected(String address, RemotingChannel channel) {
         membership.sendInitialHeartbeat(channel);
-        channel.onClose(
-                () -> {
-                    if (!closed) {
-                        routes.refreshRoutesTo(address);
-                    }
-                });
+        channel.onClose(() -> {
+            if (!closed) {
+                routes.refreshRoutesTo(address);
+            }
+        });
     }
 
     /** Returns a factory for daemon threads with the given name prefix. */
@@ -238,10 +236,8 @@ final class ClientCore implements AutoCloseable {
     @Override
     public void close() {
         // Listeners may still send, so they finish before the producers flush.
-        closeAll(
-                resource ->
-                        !(resource instanceof Producer
-                                || resource instanceof TransactionalProducer));
+        closeAll(resource ->
+                !(resource instanceof Producer || resource instanceof TransactionalProducer));
         closeAll(resource -> resource instanceof TransactionalProducer);
         closeAll(resource -> true);
         tracer.close();

@@ -141,20 +141,17 @@ final class ConcurrentDeliverer implements Deliverer {
             return;
         }
         sendBack.retryLater(delivery.message)
-                .whenComplete(
-                        (sent, failure) -> {
-                            if (failure == null) {
-                                delivery.reader.done(delivery);
-                            } else {
-                                LOG.debug("send-back failed: {}", delivery.message, failure);
-                                core.schedule(
-                                        () ->
-                                                threads.execute(
-                                                        new Call(
-                                                                Collections.singletonList(
-                                                                        delivery))),
-                                        options.redeliverMs());
-                            }
-                        });
+                .whenComplete((sent, failure) -> {
+                    if (failure == null) {
+                        delivery.reader.done(delivery);
+                    } else {
+                        LOG.debug("send-back failed: {}", delivery.message, failure);
+                        core.schedule(
+                                () ->
+                                        threads.execute(
+                                                new Call(Collections.singletonList(delivery))),
+                                options.redeliverMs());
+                    }
+                });
     }
 }

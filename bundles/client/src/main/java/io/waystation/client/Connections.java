@@ -68,19 +68,16 @@ final class Connections {
         }
         long startNs = System.nanoTime();
         CompletableFuture<RemotingCommand> result = new CompletableFuture<>();
-        opening.whenComplete(
-                (channel, failure) -> {
-                    if (failure != null) {
-                        request.release();
-                        result.completeExceptionally(failure);
-                        return;
-                    }
-                    long waitedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
-                    channel.call(request, Math.max(1, timeoutMs - waitedMs))
-                            .whenComplete(
-                                    (response, error) ->
-                                            completeOrRelease(response, error, result));
-                });
+        opening.whenComplete((channel, failure) -> {
+            if (failure != null) {
+                request.release();
+                result.completeExceptionally(failure);
+                return;
+            }
+            long waitedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
+            channel.call(request, Math.max(1, timeoutMs - waitedMs))
+                    .whenComplete((response, error) -> completeOrRelease(response, error, result));
+        });
         return result;
     }
 
@@ -107,19 +104,18 @@ final class Connections {
             long timeoutMs,
             Function<RemotingCommand, T> read) {
         return call(address, request, timeoutMs)
-                .handle(
-                        (response, failure) -> {
-                            if (failure != null) {
-                                throw Failures.of(failure);
-                            }
-                            try {
-                                return read.apply(response);
-                            } catch (RuntimeException e) {
-                                throw Failures.of(e);
-                            } finally {
-                                response.release();
-                            }
-                        });
+                .handle((response, failure) -> {
+                    if (failure != null) {
+                        throw Failures.of(failure);
+                    }
+                    try {
+                        return read.apply(response);
+                    } catch (RuntimeException e) {
+                        throw Failures.of(e);
+                    } finally {
+                        response.release();
+                    }
+                });
     }
 
     /**
@@ -179,14 +175,13 @@ final class Connections {
         open.call(
                         RemotingCommand.request(RequestCode.CHECK_CLIENT_CONFIG).withBody(probe),
                         connectTimeoutMs)
-                .whenComplete(
-                        (response, failure) -> {
-                            if (response == null) {
-                                open.close();
-                            } else {
-                                response.release();
-                            }
-                        });
+                .whenComplete((response, failure) -> {
+                    if (response == null) {
+                        open.close();
+                    } else {
+                        response.release();
+                    }
+                });
     }
 
     private static String tlsProblem(@Nullable Throwable failure) {
@@ -238,21 +233,20 @@ final class Connections {
         private CompletableFuture<RemotingChannel> open() {
             CompletableFuture<RemotingChannel> opened = new CompletableFuture<>();
             client.connect(Addresses.parse(address), connectTimeoutMs)
-                    .whenComplete(
-                            (channel, failure) -> {
-                                if (failure != null) {
-                                    failed();
-                                    onUnreachable.accept(address);
-                                    opened.completeExceptionally(connectFailure(failure));
-                                } else if (opened.isDone()) {
-                                    channel.close();
-                                } else {
-                                    onOpen.accept(address, channel);
-                                    if (!opened.complete(channel)) {
-                                        channel.close();
-                                    }
-                                }
-                            });
+                    .whenComplete((channel, failure) -> {
+                        if (failure != null) {
+                            failed();
+                            onUnreachable.accept(address);
+                            opened.completeExceptionally(connectFailure(failure));
+                        } else if (opened.isDone()) {
+                            channel.close();
+                        } else {
+                            onOpen.accept(address, channel);
+                            if (!opened.complete(channel)) {
+                                channel.close();
+                            }
+                        }
+                    });
             return opened;
         }
 

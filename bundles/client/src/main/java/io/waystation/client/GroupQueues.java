@@ -415,19 +415,17 @@ final class GroupQueues {
      * restarts at the new offsets. Called on an I/O thread.
      */
     void reset(Map<MessageQueue, Long> offsets) {
-        offsets.forEach(
-                (queue, offset) -> {
-                    QueueReader reader = readers.get(queue);
-                    if (reader != null) {
-                        reader.drop();
-                        commit(queue, offset)
-                                .whenComplete(
-                                        (done, failure) -> {
-                                            readers.remove(queue, reader);
-                                            rebalanceSoon();
-                                        });
-                    }
-                });
+        offsets.forEach((queue, offset) -> {
+            QueueReader reader = readers.get(queue);
+            if (reader != null) {
+                reader.drop();
+                commit(queue, offset)
+                        .whenComplete((done, failure) -> {
+                            readers.remove(queue, reader);
+                            rebalanceSoon();
+                        });
+            }
+        });
     }
 
     private <T> T await(CompletableFuture<T> future) {

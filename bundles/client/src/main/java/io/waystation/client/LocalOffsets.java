@@ -79,15 +79,14 @@ final class LocalOffsets {
         }
         changed = false;
         List<String> lines = new ArrayList<>();
-        offsets.forEach(
-                (queue, offset) ->
-                        lines.add(
-                                String.join(
-                                        " ",
-                                        queue.topic(),
-                                        queue.brokerName(),
-                                        Integer.toString(queue.queueId()),
-                                        Long.toString(offset))));
+        offsets.forEach((queue, offset) ->
+                lines.add(
+                        String.join(
+                                " ",
+                                queue.topic(),
+                                queue.brokerName(),
+                                Integer.toString(queue.queueId()),
+                                Long.toString(offset))));
         Path next = file.resolveSibling(file.getFileName() + ".new");
         try {
             Files.write(next, lines, StandardCharsets.UTF_8);

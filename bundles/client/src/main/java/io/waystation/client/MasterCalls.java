@@ -32,20 +32,18 @@ final class MasterCalls {
         CompletableFuture<T> result =
                 core.routes()
                         .get(queue.topic())
-                        .thenCompose(
-                                route ->
-                                        core.brokers()
-                                                .invoke(
-                                                        master(route, queue),
-                                                        request.get(),
-                                                        timeoutMs,
-                                                        read));
-        return result.whenComplete(
-                (done, thrown) -> {
-                    if (thrown != null && Failures.of(thrown).failure() != Failure.REFUSED) {
-                        core.routes().refreshAfterFailure(queue.topic());
-                    }
-                });
+                        .thenCompose(route ->
+                                core.brokers()
+                                        .invoke(
+                                                master(route, queue),
+                                                request.get(),
+                                                timeoutMs,
+                                                read));
+        return result.whenComplete((done, thrown) -> {
+            if (thrown != null && Failures.of(thrown).failure() != Failure.REFUSED) {
+                core.routes().refreshAfterFailure(queue.topic());
+            }
+        });
     }
 
     private static String master(TopicRoute route, MessageQueue queue) {
@@ -98,14 +96,13 @@ final class MasterCalls {
                             request,
                             timeoutMs,
                             response -> read.apply(Connections.requireSuccess(response)))
-                    .whenComplete(
-                            (value, thrown) -> {
-                                if (thrown == null) {
-                                    result.complete(value);
-                                } else {
-                                    failed(Failures.of(thrown));
-                                }
-                            });
+                    .whenComplete((value, thrown) -> {
+                        if (thrown == null) {
+                            result.complete(value);
+                        } else {
+                            failed(Failures.of(thrown));
+                        }
+                    });
         }
 
         private void failed(WaystationException failure) {

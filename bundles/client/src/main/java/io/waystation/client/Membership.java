@@ -172,11 +172,8 @@ final class Membership {
         }
         return core.nameServers()
                 .cluster()
-                .handle(
-                        (cluster, failure) ->
-                                failure == null
-                                        ? cluster.masters()
-                                        : Collections.<String>emptySet())
+                .handle((cluster, failure) ->
+                        failure == null ? cluster.masters() : Collections.<String>emptySet())
                 .thenCompose(this::heartbeat);
     }
 
@@ -195,14 +192,13 @@ final class Membership {
                                         core.options().callTimeoutMs(),
                                         response -> true);
                 requests.add(
-                        sent.exceptionally(
-                                thrown -> {
-                                    WaystationException failure = Failures.of(thrown);
-                                    if (failure.failure() == Failure.REFUSED) {
-                                        refusal.set(failure);
-                                    }
-                                    return false;
-                                }));
+                        sent.exceptionally(thrown -> {
+                            WaystationException failure = Failures.of(thrown);
+                            if (failure.failure() == Failure.REFUSED) {
+                                refusal.set(failure);
+                            }
+                            return false;
+                        }));
             }
         }
         return CompletableFuture.allOf(requests.toArray(new CompletableFuture<?>[0]))

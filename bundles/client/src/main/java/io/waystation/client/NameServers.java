@@ -113,24 +113,23 @@ final class NameServers {
         String address = untried.next();
         connections
                 .invokeForSuccess(address, request.get(), timeoutMs, read)
-                .whenComplete(
-                        (value, thrown) -> {
-                            if (thrown == null) {
-                                unreachable.remove(address);
-                                result.complete(value);
-                                return;
-                            }
-                            WaystationException failure = Failures.of(thrown);
-                            boolean responded = !isServerFailure(failure.failure());
-                            if (!responded) {
-                                markUnreachable(address);
-                            }
-                            if (responded || !untried.hasNext()) {
-                                result.completeExceptionally(failure);
-                            } else {
-                                attempt(request, read, untried, result);
-                            }
-                        });
+                .whenComplete((value, thrown) -> {
+                    if (thrown == null) {
+                        unreachable.remove(address);
+                        result.complete(value);
+                        return;
+                    }
+                    WaystationException failure = Failures.of(thrown);
+                    boolean responded = !isServerFailure(failure.failure());
+                    if (!responded) {
+                        markUnreachable(address);
+                    }
+                    if (responded || !untried.hasNext()) {
+                        result.completeExceptionally(failure);
+                    } else {
+                        attempt(request, read, untried, result);
+                    }
+                });
     }
 
     /** Marks a server as unreachable and moves it to the end of the list. */

@@ -57,13 +57,12 @@ public final class OpenTelemetryInterceptor implements Interceptor {
     @SuppressWarnings("FutureReturnValueIgnored")
     public Message onSend(Message message, CompletionStage<SendReceipt> result) {
         Span span = span("send", message.topic(), SpanKind.PRODUCER).startSpan();
-        result.whenComplete(
-                (receipt, failure) -> {
-                    if (receipt != null) {
-                        span.setAttribute("messaging.message.id", receipt.id());
-                    }
-                    end(span, failure);
-                });
+        result.whenComplete((receipt, failure) -> {
+            if (receipt != null) {
+                span.setAttribute("messaging.message.id", receipt.id());
+            }
+            end(span, failure);
+        });
         Map<String, String> fields = new LinkedHashMap<>();
         propagator.inject(
                 Context.current().with(span),
@@ -89,9 +88,8 @@ public final class OpenTelemetryInterceptor implements Interceptor {
             builder.setAttribute("messaging.message.id", first.id());
         } else {
             builder.setAttribute("messaging.batch.message_count", messages.size());
-            messages.forEach(
-                    message ->
-                            builder.addLink(Span.fromContext(extract(message)).getSpanContext()));
+            messages.forEach(message ->
+                    builder.addLink(Span.fromContext(extract(message)).getSpanContext()));
         }
         Span span = builder.setParent(parent).startSpan();
         io.opentelemetry.context.Scope current = parent.with(span).makeCurrent();

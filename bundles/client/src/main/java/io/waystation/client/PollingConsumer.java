@@ -265,11 +265,10 @@ public final class PollingConsumer implements AutoCloseable {
     private void apply(
             SubscriptionData subscription, List<MessageQueue> all, List<MessageQueue> assigned) {
         List<QueueCursor> revoked =
-                cursors.remove(
-                        cursor ->
-                                cursor.queue.topic().equals(subscription.topic())
-                                        && !(assigned.contains(cursor.queue)
-                                                && cursor.subscription.equals(subscription)));
+                cursors.remove(cursor ->
+                        cursor.queue.topic().equals(subscription.topic())
+                                && !(assigned.contains(cursor.queue)
+                                        && cursor.subscription.equals(subscription)));
         boolean hasNew = cursors.add(assigned, subscription);
         autoCommit(revoked);
         try {

@@ -110,11 +110,10 @@ public final class Producer implements AutoCloseable {
             PendingSend send =
                     submit(core.interceptors().onSend(message, result), synchronous, idListener);
             CompletableFuture<Boolean> unused =
-                    send.future.handle(
-                            (receipt, failure) ->
-                                    failure == null
-                                            ? result.complete(receipt)
-                                            : result.completeExceptionally(failure));
+                    send.future.handle((receipt, failure) ->
+                            failure == null
+                                    ? result.complete(receipt)
+                                    : result.completeExceptionally(failure));
             return send;
         } catch (RuntimeException e) {
             result.completeExceptionally(e);
@@ -264,11 +263,10 @@ public final class Producer implements AutoCloseable {
             core.callback(() -> send.expire(hasRoute));
         }
         if (!expired.queued.isEmpty()) {
-            core.callback(
-                    () -> {
-                        expired.queued.forEach(send -> send.expire(hasRoute));
-                        release(expired.queued);
-                    });
+            core.callback(() -> {
+                expired.queued.forEach(send -> send.expire(hasRoute));
+                release(expired.queued);
+            });
         }
     }
 

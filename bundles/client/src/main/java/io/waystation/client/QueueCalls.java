@@ -64,16 +64,14 @@ final class QueueCalls {
                                 WaystationRequestCode.CONSUMER_FIELD, isConsumer ? "1" : null);
         long timeoutMs = holdMs + core.options().callTimeoutMs();
         return readAddress(queue)
-                .thenCompose(
-                        address ->
-                                core.brokers()
-                                        .invoke(
-                                                address,
-                                                request,
-                                                timeoutMs,
-                                                response ->
-                                                        PullResult.read(
-                                                                response, queue, subscription)));
+                .thenCompose(address ->
+                        core.brokers()
+                                .invoke(
+                                        address,
+                                        request,
+                                        timeoutMs,
+                                        response ->
+                                                PullResult.read(response, queue, subscription)));
     }
 
     /** The message and byte limits of one pull response. */
@@ -142,14 +140,10 @@ final class QueueCalls {
     private <T> CompletableFuture<T> read(
             MessageQueue queue, RemotingCommand request, Function<RemotingCommand, T> read) {
         return readAddress(queue)
-                .thenCompose(
-                        address ->
-                                core.brokers()
-                                        .invokeForSuccess(
-                                                address,
-                                                request,
-                                                core.options().callTimeoutMs(),
-                                                read));
+                .thenCompose(address ->
+                        core.brokers()
+                                .invokeForSuccess(
+                                        address, request, core.options().callTimeoutMs(), read));
     }
 
     /** Fetches the group's committed offset in a queue, if it has one. */
@@ -177,10 +171,9 @@ final class QueueCalls {
         }
         if (start.isBrokersChoice()) {
             return offsetSince(queue, since)
-                    .thenCompose(
-                            latest ->
-                                    query(queue, offsetQuery(group, queue, true))
-                                            .thenApply(offset -> offset.orElse(latest)));
+                    .thenCompose(latest ->
+                            query(queue, offsetQuery(group, queue, true))
+                                    .thenApply(offset -> offset.orElse(latest)));
         }
         return start.timeMs() >= 0 ? offsetAt(queue, start.timeMs()) : offsetSince(queue, since);
     }
@@ -199,10 +192,9 @@ final class QueueCalls {
                                     nowMs < 0 ? since.wallMs() : since.onBroker(nowMs, requestNs);
                             return new SearchRange(timeMs, response.requiredLong("offset"));
                         })
-                .thenCompose(
-                        range ->
-                                offsetAt(queue, range.fromMs)
-                                        .thenApply(first -> Math.min(first, range.endOffset)));
+                .thenCompose(range ->
+                        offsetAt(queue, range.fromMs)
+                                .thenApply(first -> Math.min(first, range.endOffset)));
     }
 
     /** The messages from a time on. Those from the end offset on arrive during the search. */
@@ -224,14 +216,13 @@ final class QueueCalls {
 
     private CompletableFuture<OptionalLong> query(MessageQueue queue, RemotingCommand request) {
         return readAddress(queue)
-                .thenCompose(
-                        address ->
-                                core.brokers()
-                                        .invoke(
-                                                address,
-                                                request,
-                                                core.options().callTimeoutMs(),
-                                                QueueCalls::committed));
+                .thenCompose(address ->
+                        core.brokers()
+                                .invoke(
+                                        address,
+                                        request,
+                                        core.options().callTimeoutMs(),
+                                        QueueCalls::committed));
     }
 
     private static OptionalLong committed(RemotingCommand response) {
@@ -257,29 +248,27 @@ final class QueueCalls {
                         .addIfPresent(WaystationRequestCode.CONSUMER_FIELD, isConsumer ? "1" : null)
                         .addIfPresent(WaystationRequestCode.RESET_FIELD, isReset ? "true" : null);
         return readAddress(queue)
-                .thenCompose(
-                        address ->
-                                core.brokers()
-                                        .<Void>invokeForSuccess(
-                                                address,
-                                                request,
-                                                core.options().callTimeoutMs(),
-                                                response -> null));
+                .thenCompose(address ->
+                        core.brokers()
+                                .<Void>invokeForSuccess(
+                                        address,
+                                        request,
+                                        core.options().callTimeoutMs(),
+                                        response -> null));
     }
 
     /** Resolves the address of a broker from which the queue can be read. */
     CompletableFuture<String> readAddress(MessageQueue queue) {
         return core.routes()
                 .get(queue.topic())
-                .thenApply(
-                        route -> {
-                            String address = route.readAddress(queue.brokerName());
-                            if (address == null) {
-                                throw new WaystationException(
-                                        Failure.UNAVAILABLE, "no broker has " + queue + " now");
-                            }
-                            return address;
-                        });
+                .thenApply(route -> {
+                    String address = route.readAddress(queue.brokerName());
+                    if (address == null) {
+                        throw new WaystationException(
+                                Failure.UNAVAILABLE, "no broker has " + queue + " now");
+                    }
+                    return address;
+                });
     }
 
     private static RemotingCommand request(int code, MessageQueue queue) {

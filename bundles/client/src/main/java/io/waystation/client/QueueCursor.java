@@ -151,11 +151,10 @@ final class QueueCursor {
         if (isNeeded && processed != UNKNOWN && !options.isBroadcasting()) {
             committed = processed;
             lastCommit = calls.commit(options.group(), queue, processed);
-            lastCommit.exceptionally(
-                    failure -> {
-                        core.routes().refreshAfterFailure(queue.topic());
-                        return null;
-                    });
+            lastCommit.exceptionally(failure -> {
+                core.routes().refreshAfterFailure(queue.topic());
+                return null;
+            });
         }
         return lastCommit;
     }

@@ -119,13 +119,12 @@ final class QueueCursors {
 
     /** Applies an operator's reset of the group's offsets. */
     synchronized void reset(Map<MessageQueue, Long> offsets) {
-        offsets.forEach(
-                (queue, offset) -> {
-                    QueueCursor cursor = cursors.get(queue);
-                    if (cursor != null) {
-                        cursor.start(offset, false);
-                    }
-                });
+        offsets.forEach((queue, offset) -> {
+            QueueCursor cursor = cursors.get(queue);
+            if (cursor != null) {
+                cursor.start(offset, false);
+            }
+        });
     }
 
     synchronized List<QueueCursor> all() {

@@ -83,15 +83,14 @@ final class QueueLocks {
             LOG.debug("{} did not respond to the lock request of {}", address, group, e);
             return;
         }
-        readers.forEach(
-                (queue, reader) -> {
-                    if (locked.contains(queue)) {
-                        reader.locked(untilNs);
-                        onLocked.accept(reader);
-                    } else {
-                        reader.unlocked();
-                    }
-                });
+        readers.forEach((queue, reader) -> {
+            if (locked.contains(queue)) {
+                reader.locked(untilNs);
+                onLocked.accept(reader);
+            } else {
+                reader.unlocked();
+            }
+        });
     }
 
     /**

@@ -177,14 +177,13 @@ final class QueueReader {
                         subscription,
                         new QueueCalls.PullLimits(options.pullMessages(), options.pullBytes()),
                         LONG_POLL_MS)
-                .whenComplete(
-                        (result, thrown) -> {
-                            if (thrown == null) {
-                                pulled(result, System.nanoTime() - startNs);
-                            } else {
-                                failed(Failures.of(thrown));
-                            }
-                        });
+                .whenComplete((result, thrown) -> {
+                    if (thrown == null) {
+                        pulled(result, System.nanoTime() - startNs);
+                    } else {
+                        failed(Failures.of(thrown));
+                    }
+                });
     }
 
     private void pulled(PullResult result, long elapsedNs) {

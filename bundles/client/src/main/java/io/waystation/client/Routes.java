@@ -59,34 +59,31 @@ final class Routes {
             return CompletableFuture.completedFuture(route);
         }
         return refresh(topic)
-                .handle(
-                        (found, thrown) -> {
-                            if (thrown == null) {
-                                return CompletableFuture.completedFuture(found);
-                            }
-                            WaystationException failure = Failures.of(thrown);
-                            if (failure.failure() != Failure.NOT_FOUND) {
-                                throw failure;
-                            }
-                            return provisional(topic, failure);
-                        })
+                .handle((found, thrown) -> {
+                    if (thrown == null) {
+                        return CompletableFuture.completedFuture(found);
+                    }
+                    WaystationException failure = Failures.of(thrown);
+                    if (failure.failure() != Failure.NOT_FOUND) {
+                        throw failure;
+                    }
+                    return provisional(topic, failure);
+                })
                 .thenCompose(inner -> inner);
     }
 
     private CompletableFuture<TopicRoute> provisional(String topic, WaystationException unknown) {
         return nameServers
                 .route(Names.AUTO_CREATE_TOPIC)
-                .handle(
-                        (template, thrown) -> {
-                            if (thrown != null) {
-                                WaystationException failure = Failures.of(thrown);
-                                throw failure.failure() == Failure.NOT_FOUND ? unknown : failure;
-                            }
-                            TopicRoute route =
-                                    TopicRoute.provisional(topic, template, NEW_TOPIC_QUEUES);
-                            TopicRoute other = cache.putIfAbsent(topic, route);
-                            return other == null ? route : other;
-                        });
+                .handle((template, thrown) -> {
+                    if (thrown != null) {
+                        WaystationException failure = Failures.of(thrown);
+                        throw failure.failure() == Failure.NOT_FOUND ? unknown : failure;
+                    }
+                    TopicRoute route = TopicRoute.provisional(topic, template, NEW_TOPIC_QUEUES);
+                    TopicRoute other = cache.putIfAbsent(topic, route);
+                    return other == null ? route : other;
+                });
     }
 
     /** Fetches a route from a name server. Concurrent calls for a topic share one request. */
@@ -99,17 +96,16 @@ final class Routes {
         nameServers
                 .route(topic)
                 .thenApply(data -> TopicRoute.of(topic, data))
-                .whenComplete(
-                        (route, thrown) -> {
-                            inFlight.remove(topic, result);
-                            if (thrown == null) {
-                                TopicRoute before = cache.put(topic, route);
-                                result.complete(route);
-                                disconnectRemoved(before, route);
-                            } else {
-                                result.completeExceptionally(Failures.of(thrown));
-                            }
-                        });
+                .whenComplete((route, thrown) -> {
+                    inFlight.remove(topic, result);
+                    if (thrown == null) {
+                        TopicRoute before = cache.put(topic, route);
+                        result.complete(route);
+                        disconnectRemoved(before, route);
+                    } else {
+                        result.completeExceptionally(Failures.of(thrown));
+                    }
+                });
         return result;
     }
 
@@ -142,11 +138,10 @@ final class Routes {
 
     private void refreshQuietly(String topic) {
         refresh(topic)
-                .exceptionally(
-                        failure -> {
-                            refreshProvisional(topic);
-                            return null;
-                        });
+                .exceptionally(failure -> {
+                    refreshProvisional(topic);
+                    return null;
+                });
     }
 
     /**
@@ -158,14 +153,13 @@ final class Routes {
         if (before != null && before.provisional()) {
             nameServers
                     .route(Names.AUTO_CREATE_TOPIC)
-                    .thenAccept(
-                            template -> {
-                                TopicRoute route =
-                                        TopicRoute.provisional(topic, template, NEW_TOPIC_QUEUES);
-                                if (cache.replace(topic, before, route)) {
-                                    disconnectRemoved(before, route);
-                                }
-                            });
+                    .thenAccept(template -> {
+                        TopicRoute route =
+                                TopicRoute.provisional(topic, template, NEW_TOPIC_QUEUES);
+                        if (cache.replace(topic, before, route)) {
+                            disconnectRemoved(before, route);
+                        }
+                    });
         }
     }
 
@@ -189,12 +183,11 @@ final class Routes {
     /** Refreshes the routes that contain a broker whose connection was lost. */
     void refreshRoutesTo(String address) {
         nameServers.rotate();
-        cache.forEach(
-                (topic, route) -> {
-                    if (route.addresses().contains(address)) {
-                        refreshQuietly(topic);
-                    }
-                });
+        cache.forEach((topic, route) -> {
+            if (route.addresses().contains(address)) {
+                refreshQuietly(topic);
+            }
+        });
     }
 
     /**

@@ -89,12 +89,11 @@ final class SendRequests {
                 writer.remove(name);
             }
         }
-        wanted.forEach(
-                (name, value) -> {
-                    if (!value.equals(stored.get(name))) {
-                        writer.put(name, value);
-                    }
-                });
+        wanted.forEach((name, value) -> {
+            if (!value.equals(stored.get(name))) {
+                writer.put(name, value);
+            }
+        });
         return writer.view();
     }
 

@@ -77,14 +77,13 @@ final class Sender {
         }
         core.routes()
                 .forSending(batch.lane.topic)
-                .whenComplete(
-                        (found, thrown) -> {
-                            if (thrown == null) {
-                                attempt(batch, found);
-                            } else {
-                                failed(batch, null, Failures.ofRouteLookup(thrown));
-                            }
-                        });
+                .whenComplete((found, thrown) -> {
+                    if (thrown == null) {
+                        attempt(batch, found);
+                    } else {
+                        failed(batch, null, Failures.ofRouteLookup(thrown));
+                    }
+                });
     }
 
     /** Removes the expired messages from a batch. Returns false if none remain. */

@@ -66,11 +66,9 @@ public final class Settings<T> {
     Settings<T> refresh(Admin admin, int code, Function<byte[], Map<String, T>> decoder) {
         Map<String, Table<T>> tables = new LinkedHashMap<>();
         admin.brokerGroups()
-                .query(
-                        group ->
-                                Collections.singletonMap(
-                                        group.master(),
-                                        fetch(admin, group.master(), code, decoder)))
+                .query(group ->
+                        Collections.singletonMap(
+                                group.master(), fetch(admin, group.master(), code, decoder)))
                 .values()
                 .forEach(tables::putAll);
         return byMaster.equals(tables) ? this : new Settings<>(tables);

@@ -84,7 +84,7 @@ final class TopicAdmin {
         // A broker group that the topic is leaving has it read-only, and is no model for another.
         TopicConfig model =
                 current.values().stream()
-                        .max(Comparator.comparing(each -> each.perm() & QueueData.PERM_WRITE))
+                        .max(Comparator.comparingInt(each -> each.perm() & QueueData.PERM_WRITE))
                         .orElse(initial);
         List<TopicConfig> stored =
                 store(
@@ -233,12 +233,11 @@ final class TopicAdmin {
             Map<String, String> routed =
                     Admin.orIfAbsent(() -> routedMasters(topic), new TreeMap<>());
             Set<String> own = admin.brokerGroups().routes().keySet();
-            routed.forEach(
-                    (group, master) -> {
-                        if (!own.contains(group)) {
-                            responses.put(group, ifHost(request, group, master));
-                        }
-                    });
+            routed.forEach((group, master) -> {
+                if (!own.contains(group)) {
+                    responses.put(group, ifHost(request, group, master));
+                }
+            });
         }
         List<R> found = new ArrayList<>();
         responses.values().forEach(response -> response.ifPresent(found::add));

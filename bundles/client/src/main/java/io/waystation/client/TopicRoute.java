@@ -119,10 +119,8 @@ final class TopicRoute {
         String group =
                 Collections.max(
                                 writable,
-                                Comparator.comparingLong(
-                                        queue ->
-                                                StableChoice.weight(
-                                                        deduplicationKey, queue.brokerName())))
+                                Comparator.comparingLong(queue ->
+                                        StableChoice.weight(deduplicationKey, queue.brokerName())))
                         .brokerName();
         return writable.stream()
                 .filter(queue -> queue.brokerName().equals(group))

@@ -122,12 +122,11 @@ final class TraceSender implements AutoCloseable {
     private void send(Message message, int records) {
         try {
             producer.sendAsync(message)
-                    .whenComplete(
-                            (receipt, failure) -> {
-                                if (failure != null) {
-                                    drop(records, Failures.message(Failures.of(failure)));
-                                }
-                            });
+                    .whenComplete((receipt, failure) -> {
+                        if (failure != null) {
+                            drop(records, Failures.message(Failures.of(failure)));
+                        }
+                    });
         } catch (WaystationException e) {
             drop(records, Failures.message(e));
         }

@@ -41,16 +41,15 @@ final class Tracer implements AutoCloseable {
             return;
         }
         long startNs = System.nanoTime();
-        send.future.whenComplete(
-                (receipt, failure) ->
-                        to.offer(
-                                TraceRecord.send(
-                                        describe(group, send.id, message),
-                                        timing(message),
-                                        message.bodyLength(),
-                                        send.bornAtMs,
-                                        elapsedMs(startNs),
-                                        receipt == null ? null : receipt.brokerMessageId())));
+        send.future.whenComplete((receipt, failure) ->
+                to.offer(
+                        TraceRecord.send(
+                                describe(group, send.id, message),
+                                timing(message),
+                                message.bodyLength(),
+                                send.bornAtMs,
+                                elapsedMs(startNs),
+                                receipt == null ? null : receipt.brokerMessageId())));
     }
 
     private static TraceRecord.Sent describe(String group, String id, Message message) {

@@ -140,7 +140,7 @@ final class FakeBroker implements AutoCloseable {
     }
 
     private void probe(RemotingChannel channel, RemotingCommand request) {
-        var unused = CheckClientConfig.decode(request.bodyBytes());
+        var _ = CheckClientConfig.decode(request.bodyBytes());
         if (answersProbes) {
             channel.respond(request.response(ResponseCode.SUCCESS));
         }

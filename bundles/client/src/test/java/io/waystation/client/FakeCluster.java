@@ -81,7 +81,7 @@ final class FakeCluster implements AutoCloseable {
     }
 
     private void routeAfterDelay(RemotingChannel channel, RemotingCommand request) {
-        var unused = routeDelay.thenRun(() -> route(channel, request));
+        var _ = routeDelay.thenRun(() -> route(channel, request));
     }
 
     private void route(RemotingChannel channel, RemotingCommand request) {

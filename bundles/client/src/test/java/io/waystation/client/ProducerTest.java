@@ -160,13 +160,12 @@ class ProducerTest {
     void orderedSendsKeepTheirOrderThroughRetries() {
         try (FakeCluster cluster = new FakeCluster(2)) {
             AtomicInteger count = new AtomicInteger();
-            cluster.brokers.forEach(
-                    broker ->
-                            broker.sendBehavior =
-                                    header ->
-                                            count.incrementAndGet() % 3 == 0
-                                                    ? SendBehavior.BUSY
-                                                    : SendBehavior.STORE);
+            cluster.brokers.forEach(broker ->
+                    broker.sendBehavior =
+                            header ->
+                                    count.incrementAndGet() % 3 == 0
+                                            ? SendBehavior.BUSY
+                                            : SendBehavior.STORE);
             Producer producer = cluster.client().producer(FakeCluster.producer().batchMessages(5));
             List<CompletableFuture<SendReceipt>> sends = new ArrayList<>();
             for (int i = 0; i < 100; i++) {

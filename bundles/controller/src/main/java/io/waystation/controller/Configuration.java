@@ -103,9 +103,8 @@ public record Configuration(Map<String, String> values, List<Revision> history) 
         Map<String, String> pastValues = new TreeMap<>(values);
         for (Revision later : since(revision).reversed()) {
             later.changes()
-                    .forEach(
-                            (key, change) ->
-                                    pastValues.compute(key, (sameKey, value) -> change.before()));
+                    .forEach((key, change) ->
+                            pastValues.compute(key, (sameKey, value) -> change.before()));
         }
         return Optional.of(pastValues);
     }
@@ -116,19 +115,16 @@ public record Configuration(Map<String, String> values, List<Revision> history) 
     public Map<String, String> groupOptions(GroupName group) {
         String prefix = GROUP + group + ".";
         Map<String, String> options = new TreeMap<>();
-        values.forEach(
-                (key, value) -> {
-                    if (key.startsWith(prefix)) {
-                        options.put(key.substring(prefix.length()), value);
-                    }
-                });
+        values.forEach((key, value) -> {
+            if (key.startsWith(prefix)) {
+                options.put(key.substring(prefix.length()), value);
+            }
+        });
         String drained =
                 values.keySet().stream()
                         .filter(key -> key.startsWith(NODE) && key.endsWith("." + DRAINED))
-                        .map(
-                                key ->
-                                        key.substring(
-                                                NODE.length(), key.length() - DRAINED.length() - 1))
+                        .map(key ->
+                                key.substring(NODE.length(), key.length() - DRAINED.length() - 1))
                         .collect(Collectors.joining(SEPARATOR));
         if (!drained.isEmpty()) {
             options.put(DRAINED, drained);
@@ -196,16 +192,13 @@ public record Configuration(Map<String, String> values, List<Revision> history) 
     /** Returns the client networks of each zone for which the document sets them. */
     public Map<String, List<String>> networks() {
         Map<String, List<String>> networks = new TreeMap<>();
-        values.forEach(
-                (key, value) -> {
-                    if (key.startsWith(ZONE) && key.endsWith(NETWORKS)) {
-                        networks.put(
-                                key.substring(ZONE.length(), key.length() - NETWORKS.length()),
-                                value.equals(NO_NETWORKS)
-                                        ? List.of()
-                                        : List.of(value.split("\\+", -1)));
-                    }
-                });
+        values.forEach((key, value) -> {
+            if (key.startsWith(ZONE) && key.endsWith(NETWORKS)) {
+                networks.put(
+                        key.substring(ZONE.length(), key.length() - NETWORKS.length()),
+                        value.equals(NO_NETWORKS) ? List.of() : List.of(value.split("\\+", -1)));
+            }
+        });
         return networks;
     }
 
@@ -249,10 +242,9 @@ public record Configuration(Map<String, String> values, List<Revision> history) 
         return command.values().size() <= VALUES_MAX
                 && command.author().length() <= TEXT_CHARS_MAX
                 && command.values().entrySet().stream()
-                        .allMatch(
-                                value ->
-                                        value.getKey().length() <= TEXT_CHARS_MAX
-                                                && value.getValue().length() <= TEXT_CHARS_MAX);
+                        .allMatch(value ->
+                                value.getKey().length() <= TEXT_CHARS_MAX
+                                        && value.getValue().length() <= TEXT_CHARS_MAX);
     }
 
     private static List<Revision> trimHistory(List<Revision> all) {

@@ -180,10 +180,9 @@ public record GroupRecord(
     public boolean isElectable(NodeId node, Set<NodeId> reachable) {
         return hasAllCommitted(node)
                 && reachable.stream()
-                        .noneMatch(
-                                other ->
-                                        hasAllCommitted(other)
-                                                && masterPenalty(other) < masterPenalty(node));
+                        .noneMatch(other ->
+                                hasAllCommitted(other)
+                                        && masterPenalty(other) < masterPenalty(node));
     }
 
     /**
@@ -214,11 +213,10 @@ public record GroupRecord(
      */
     public boolean haveAllReturned() {
         return Stream.concat(inSync.stream(), leftInDoubt.stream())
-                .allMatch(
-                        node -> {
-                            Registration registration = registrations.get(node);
-                            return registration != null && registration.hasSameData();
-                        });
+                .allMatch(node -> {
+                    Registration registration = registrations.get(node);
+                    return registration != null && registration.hasSameData();
+                });
     }
 
     /**
@@ -267,10 +265,8 @@ public record GroupRecord(
         Draft next = new Draft(version + 1);
         next.settle(newInSync);
         next.registrations = new TreeMap<>(registrations);
-        newlyTrusted.forEach(
-                node ->
-                        next.registrations.computeIfPresent(
-                                node, (key, current) -> current.trusted()));
+        newlyTrusted.forEach(node ->
+                next.registrations.computeIfPresent(node, (key, current) -> current.trusted()));
         return next.record();
     }
 

@@ -239,10 +239,8 @@ final class GroupRules {
         Term last = later(next.term(), group.term());
         Map<NodeId, String> initialMembers = new TreeMap<>();
         group.registrations()
-                .forEach(
-                        (node, registration) ->
-                                initialMembers.put(
-                                        node, registration.report().identity().replicaId()));
+                .forEach((node, registration) ->
+                        initialMembers.put(node, registration.report().identity().replicaId()));
         if (holders.size() <= initialMembers.size() / 2) {
             initialMembers.keySet().retainAll(holders);
         }

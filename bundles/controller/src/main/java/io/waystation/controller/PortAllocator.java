@@ -110,12 +110,11 @@ public final class PortAllocator {
                 continue;
             }
             node.ports()
-                    .forEach(
-                            (key, port) -> {
-                                if (!key.equals(NodeInfo.BROKER_PORT)) {
-                                    users.put(port, key + " of node " + node.id());
-                                }
-                            });
+                    .forEach((key, port) -> {
+                        if (!key.equals(NodeInfo.BROKER_PORT)) {
+                            users.put(port, key + " of node " + node.id());
+                        }
+                    });
             for (GroupDefinition group : topology.groups().values()) {
                 if (hasFixedPorts(node) && !group.name().equals(except)) {
                     int port = node.brokerPort(group.portOffset());

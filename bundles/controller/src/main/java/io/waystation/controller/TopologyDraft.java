@@ -112,9 +112,8 @@ final class TopologyDraft {
      */
     ControllerState state(ChangeTopology command) {
         Map<GroupName, GroupRecord> records = new TreeMap<>(before.groups());
-        groups.forEach(
-                (name, group) ->
-                        records.putIfAbsent(name, GroupRecord.of(name, group.members(), Map.of())));
+        groups.forEach((name, group) ->
+                records.putIfAbsent(name, GroupRecord.of(name, group.members(), Map.of())));
         records.keySet().removeAll(deletedGroups);
         Map<GroupName, List<Election>> elections = new TreeMap<>(before.elections().byGroup());
         elections.keySet().removeAll(deletedGroups);

@@ -27,7 +27,7 @@ public final class TopologyRules {
     /** Returns why a change would be refused, or empty if it is valid. */
     public static Optional<Text> refusal(ControllerState state, TopologyChange change) {
         try {
-            ControllerState unused = next(state, trial(state, change));
+            ControllerState _ = next(state, trial(state, change));
             return Optional.empty();
         } catch (WaystationException e) {
             return Optional.of(e.text());
@@ -144,9 +144,8 @@ public final class TopologyRules {
         group.members().forEach(draft::checkBroker);
         place(draft, group);
         create.options()
-                .forEach(
-                        (option, value) ->
-                                draft.values.put(Configuration.key(name, option), value));
+                .forEach((option, value) ->
+                        draft.values.put(Configuration.key(name, option), value));
         if (draft.jmsHome == null && draft.before.groups().isEmpty()) {
             draft.jmsHome = name;
         }

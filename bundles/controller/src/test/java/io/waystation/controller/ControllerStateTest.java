@@ -167,7 +167,7 @@ class ControllerStateTest {
     @Test
     void keepsTheLastElectionsOfAGroup() {
         for (int i = 2 * Elections.KEPT_MAX; i > 0; i--) {
-            Verdict unused =
+            Verdict _ =
                     group.apply(
                             new RecordElection(
                                     GROUP, Election.causedBy(Term.of(0, 0, i), Cause.LOST)));

@@ -99,10 +99,8 @@ class DocumentTypeTest {
                 capacity(
                                 isBridges
                                         .negate()
-                                        .and(
-                                                type ->
-                                                        type.scope()
-                                                                == DocumentType.Scope.INSTALLATION))
+                                        .and(type ->
+                                                type.scope() == DocumentType.Scope.INSTALLATION))
                         < 8 << 20);
         assertTrue(capacity(_ -> true) < 15 << 20);
     }

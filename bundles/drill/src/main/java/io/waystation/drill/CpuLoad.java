@@ -9,12 +9,8 @@ final class CpuLoad implements AutoCloseable {
 
     CpuLoad() {
         IntStream.range(0, Runtime.getRuntime().availableProcessors())
-                .forEach(
-                        core ->
-                                Thread.ofPlatform()
-                                        .daemon()
-                                        .name("busy " + core)
-                                        .start(this::spin));
+                .forEach(core ->
+                        Thread.ofPlatform().daemon().name("busy " + core).start(this::spin));
     }
 
     private void spin() {

@@ -382,12 +382,10 @@ public final class Drill {
         List<Outage> outages = rounds.stream().map(round -> outage(round, byKind)).toList();
         Map<String, Long> longest = new LinkedHashMap<>();
         Map<String, Long> failed = new LinkedHashMap<>();
-        byKind.forEach(
-                (kind, sends) -> {
-                    longest.put(
-                            kind, Outage.longestGapMs(acknowledged(sends).mapToLong(Send::endNs)));
-                    failed.put(kind, sends.size() - acknowledged(sends).count());
-                });
+        byKind.forEach((kind, sends) -> {
+            longest.put(kind, Outage.longestGapMs(acknowledged(sends).mapToLong(Send::endNs)));
+            failed.put(kind, sends.size() - acknowledged(sends).count());
+        });
         List<ObservedMessage> received = history.received();
         longest.put(
                 "consuming",
@@ -413,12 +411,11 @@ public final class Drill {
 
     private Outage outage(Round round, Map<String, List<Send>> byKind) {
         Map<String, Long> clientsMs = new TreeMap<>();
-        byKind.forEach(
-                (kind, sends) ->
-                        clientsMs.put(
-                                kind,
-                                Outage.msToNextAcknowledged(
-                                        acknowledged(sends), round.startNs(), round.injectedNs())));
+        byKind.forEach((kind, sends) ->
+                clientsMs.put(
+                        kind,
+                        Outage.msToNextAcknowledged(
+                                acknowledged(sends), round.startNs(), round.injectedNs())));
         return new Outage(round.fault(), round.node(), outageMs(round), clientsMs);
     }
 

@@ -72,13 +72,12 @@ public record DrillReport(
         for (Fault fault : outages.stream().map(Outage::fault).distinct().sorted().toList()) {
             appendOutageRow(text, fault, "any", Outage::ms);
             failed.keySet()
-                    .forEach(
-                            kind ->
-                                    appendOutageRow(
-                                            text,
-                                            fault,
-                                            kind,
-                                            outage -> outage.clientsMs().getOrDefault(kind, -1L)));
+                    .forEach(kind ->
+                            appendOutageRow(
+                                    text,
+                                    fault,
+                                    kind,
+                                    outage -> outage.clientsMs().getOrDefault(kind, -1L)));
         }
         longestOutageMs.forEach(
                 (kind, ms) -> line(text, "longest outage of %s clients: %d ms", kind, ms));
@@ -95,13 +94,12 @@ public record DrillReport(
                 verdict.duplicates(),
                 verdict.received());
         verdict.violations()
-                .forEach(
-                        (violation, cases) -> {
-                            line(text, "%d x %s", cases.size(), violation.description());
-                            cases.stream()
-                                    .limit(CASES_SHOWN_MAX)
-                                    .forEach(found -> line(text, "    %s", found));
-                        });
+                .forEach((violation, cases) -> {
+                    line(text, "%d x %s", cases.size(), violation.description());
+                    cases.stream()
+                            .limit(CASES_SHOWN_MAX)
+                            .forEach(found -> line(text, "    %s", found));
+                });
         line(text, "%s", isGood() ? "GOOD: all guarantees held" : "BAD");
         return text.toString();
     }

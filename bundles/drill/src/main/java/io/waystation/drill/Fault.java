@@ -82,13 +82,9 @@ public enum Fault {
         return Arrays.stream(values())
                 .filter(fault -> fault.cliName.equals(cliName))
                 .findFirst()
-                .orElseThrow(
-                        () ->
-                                new IllegalArgumentException(
-                                        "unknown fault '"
-                                                + cliName
-                                                + "'; expected one of "
-                                                + cliNames()));
+                .orElseThrow(() ->
+                        new IllegalArgumentException(
+                                "unknown fault '" + cliName + "'; expected one of " + cliNames()));
     }
 
     /** Returns the comma-separated command-line names of all faults, for error messages. */

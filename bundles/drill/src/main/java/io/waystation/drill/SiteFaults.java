@@ -69,11 +69,10 @@ final class SiteFaults {
                 sites.cutWitness(primary);
             }
             case SWITCHOVER ->
-                    retry(
-                            () -> {
-                                sites.switchOver(SiteControl.other(primary));
-                                return "";
-                            });
+                    retry(() -> {
+                        sites.switchOver(SiteControl.other(primary));
+                        return "";
+                    });
             default -> throw new IllegalArgumentException(fault.cliName() + " is not a site fault");
         }
         if (fault == Fault.SITE_KILL || fault == Fault.SITE_CUT) {
@@ -182,10 +181,9 @@ final class SiteFaults {
     static List<String> aboveLimit(Map<String, Long> losses, long limit) {
         return losses.entrySet().stream()
                 .filter(loss -> loss.getValue() > limit)
-                .map(
-                        loss ->
-                                "%s has %d bytes; the limit is %d"
-                                        .formatted(loss.getKey(), loss.getValue(), limit))
+                .map(loss ->
+                        "%s has %d bytes; the limit is %d"
+                                .formatted(loss.getKey(), loss.getValue(), limit))
                 .toList();
     }
 
@@ -195,13 +193,12 @@ final class SiteFaults {
 
     private void awaitEpoch() {
         String expected = primary + " " + epoch;
-        retry(
-                () -> {
-                    List<String> actual = sites.epochs(primary);
-                    return Set.copyOf(actual).equals(Set.of(expected))
-                            ? ""
-                            : "primary site and epoch are " + actual + ", not " + expected;
-                });
+        retry(() -> {
+            List<String> actual = sites.epochs(primary);
+            return Set.copyOf(actual).equals(Set.of(expected))
+                    ? ""
+                    : "primary site and epoch are " + actual + ", not " + expected;
+        });
     }
 
     private void retry(Supplier<String> problem) {

@@ -147,7 +147,7 @@ final class Workload implements AutoCloseable {
         inFlight.acquireUninterruptibly();
         Send send = history.begin(label);
         try {
-            var unused =
+            var _ =
                     producer.sendAsync(Message.of(topic, label.body(BODY_LENGTH)))
                             .whenComplete((receipt, failure) -> onResponse(send, receipt, failure));
         } catch (WaystationException e) {

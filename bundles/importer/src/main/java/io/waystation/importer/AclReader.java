@@ -147,15 +147,14 @@ public record AclReader(ImportPlan plan) {
         list(addresses).stream()
                 .map(address -> text(address, "an address"))
                 .filter(address -> !address.isBlank())
-                .forEach(
-                        address ->
-                                report(
-                                        user,
-                                        Result.UNSUPPORTED,
-                                        "address allow-list "
-                                                + address
-                                                + ": these clients need valid keys and"
-                                                + " permissions"));
+                .forEach(address ->
+                        report(
+                                user,
+                                Result.UNSUPPORTED,
+                                "address allow-list "
+                                        + address
+                                        + ": these clients need valid keys and"
+                                        + " permissions"));
     }
 
     private void reportUnknownFields(String user, Map<?, ?> fields, Set<String> known) {

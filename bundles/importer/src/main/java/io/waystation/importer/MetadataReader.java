@@ -69,17 +69,16 @@ public record MetadataReader(ImportPlan plan) {
                 topic -> readTopic(TopicConfig.decode(bytes(topic)), file.path(TOPICS)));
         readEach(file.path(GROUPS), Kind.GROUP, this::readGroup);
         file.path("forbiddenTable")
-                .forEachEntry(
-                        (group, topics) -> {
-                            if (!topics.isEmpty()) {
-                                unsupported(
-                                        Kind.GROUP,
-                                        group,
-                                        "forbiddenTable "
-                                                + topics
-                                                + "; use the permissions of client users");
-                            }
-                        });
+                .forEachEntry((group, topics) -> {
+                    if (!topics.isEmpty()) {
+                        unsupported(
+                                Kind.GROUP,
+                                group,
+                                "forbiddenTable "
+                                        + topics
+                                        + "; use the permissions of client users");
+                    }
+                });
     }
 
     private static JsonNode parse(String text) {
@@ -97,15 +96,13 @@ public record MetadataReader(ImportPlan plan) {
     }
 
     private void readEach(JsonNode table, Kind kind, Consumer<JsonNode> reader) {
-        table.forEachEntry(
-                (name, entry) -> {
-                    try {
-                        reader.accept(entry);
-                    } catch (WireException | IllegalArgumentException e) {
-                        plan.report()
-                                .add(kind, name, Result.FAILED, String.valueOf(e.getMessage()));
-                    }
-                });
+        table.forEachEntry((name, entry) -> {
+            try {
+                reader.accept(entry);
+            } catch (WireException | IllegalArgumentException e) {
+                plan.report().add(kind, name, Result.FAILED, String.valueOf(e.getMessage()));
+            }
+        });
     }
 
     private void readTopic(TopicConfig source, JsonNode table) {

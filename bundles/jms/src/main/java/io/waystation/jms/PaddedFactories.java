@@ -17,7 +17,7 @@ import javax.naming.spi.InitialContextFactory;
 final class PaddedFactories {
     private PaddedFactories() {}
 
-    private abstract static class Alias implements InitialContextFactory {
+    abstract static class Alias implements InitialContextFactory {
         @Override
         public Context getInitialContext(@Nullable Hashtable<?, ?> environment)
                 throws NamingException {

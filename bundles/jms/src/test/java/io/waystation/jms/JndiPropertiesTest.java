@@ -9,6 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.ByteArrayInputStream;
+import java.nio.charset.Charset;
 import java.util.Properties;
 
 import javax.jms.Queue;
@@ -66,7 +67,7 @@ class JndiPropertiesTest {
 
     private static Context load(String text, String charset) throws Exception {
         Properties properties = new Properties();
-        properties.load(new ByteArrayInputStream(text.getBytes(charset)));
+        properties.load(new ByteArrayInputStream(text.getBytes(Charset.forName(charset))));
         return new WaystationInitialContextFactory().getInitialContext(properties);
     }
 }

@@ -164,12 +164,9 @@ public final class Main extends RootCommand {
         // would slow down every command and every node start.
         CommandLine line =
                 selfContainedCommand(args)
-                        .map(
-                                command ->
-                                        new CommandLine(new RootCommand())
-                                                .addSubcommand(
-                                                        CommandGroup.select(
-                                                                command, List.of(args))))
+                        .map(command ->
+                                new CommandLine(new RootCommand())
+                                        .addSubcommand(CommandGroup.select(command, List.of(args))))
                         .orElseGet(Main::withAllCommands);
         line.<RootCommand>getCommand().setUsesStandardOutput(usesStandardOutput);
         HelpCommand.joinSentences(line);

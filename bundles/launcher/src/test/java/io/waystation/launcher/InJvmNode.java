@@ -85,7 +85,7 @@ final class InJvmNode extends Process implements NodeHost {
 
     @Override
     public void onSignal(Runnable stop) {
-        var unused = signal.thenRunAsync(stop, NEW_THREAD);
+        var _ = signal.thenRunAsync(stop, NEW_THREAD);
     }
 
     @Override

@@ -86,20 +86,18 @@ final class InstalledTree {
                 JarOutputStream jar = new JarOutputStream(out);
                 Stream<Path> tree = Files.walk(classes)) {
             tree.filter(Files::isRegularFile)
-                    .forEach(
-                            file -> {
-                                try {
-                                    String name = classes.relativize(file).toString();
-                                    jar.putNextEntry(
-                                            new JarEntry(
-                                                    name.replace(
-                                                            FileSystems.getDefault().getSeparator(),
-                                                            "/")));
-                                    Files.copy(file, jar);
-                                } catch (IOException e) {
-                                    throw new UncheckedIOException(e);
-                                }
-                            });
+                    .forEach(file -> {
+                        try {
+                            String name = classes.relativize(file).toString();
+                            jar.putNextEntry(
+                                    new JarEntry(
+                                            name.replace(
+                                                    FileSystems.getDefault().getSeparator(), "/")));
+                            Files.copy(file, jar);
+                        } catch (IOException e) {
+                            throw new UncheckedIOException(e);
+                        }
+                    });
         }
     }
 }

@@ -139,11 +139,9 @@ class JavaFinderTest {
         assertTrue(
                 version.out()
                         .lines()
-                        .anyMatch(
-                                line ->
-                                        line.matches(
-                                                ".* UseBASE64Intrinsics += false .*command"
-                                                        + " line.*")),
+                        .anyMatch(line ->
+                                line.matches(
+                                        ".* UseBASE64Intrinsics += false .*command" + " line.*")),
                 version::out);
     }
 

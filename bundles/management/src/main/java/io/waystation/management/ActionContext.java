@@ -56,7 +56,7 @@ public interface ActionContext {
 
     /** Only checks that the user may run the action. */
     default void require(Action action) {
-        boolean unused = read(action, () -> true);
+        boolean _ = read(action, () -> true);
     }
 
     /** Runs a query. Queries are not audited. */
@@ -73,7 +73,7 @@ public interface ActionContext {
 
     /** Runs and audits a change that has no result. */
     default void change(Action action, Change change, Runnable work) {
-        boolean unused =
+        boolean _ =
                 apply(
                         action,
                         change,

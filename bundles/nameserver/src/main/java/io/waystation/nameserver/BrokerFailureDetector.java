@@ -169,15 +169,14 @@ final class BrokerFailureDetector {
     private static CompletableFuture<Boolean> ping(RemotingChannel channel) {
         return channel.call(
                         RemotingCommand.request(RequestCode.GET_BROKER_CONFIG), PROBE_TIMEOUT_MS)
-                .handle(
-                        (response, failure) -> {
-                            channel.close();
-                            if (failure != null) {
-                                throw new CompletionException(failure);
-                            }
-                            response.release();
-                            return true;
-                        });
+                .handle((response, failure) -> {
+                    channel.close();
+                    if (failure != null) {
+                        throw new CompletionException(failure);
+                    }
+                    response.release();
+                    return true;
+                });
     }
 
     private static ProbeResult resultOf(@Nullable Throwable failure) {

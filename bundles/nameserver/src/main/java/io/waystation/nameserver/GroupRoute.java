@@ -88,18 +88,17 @@ record GroupRoute(
                 .max(
                         Comparator.comparing(BrokerRoute::term)
                                 .thenComparing(slave -> !slave.node().equals(former.node())))
-                .map(
-                        slave ->
-                                with(
-                                        new BrokerRoute(
-                                                slave.cluster(),
-                                                group,
-                                                slave.node(),
-                                                former.zone(),
-                                                MASTER_ID,
-                                                slave.address(),
-                                                term),
-                                        externalAddress(slave)))
+                .map(slave ->
+                        with(
+                                new BrokerRoute(
+                                        slave.cluster(),
+                                        group,
+                                        slave.node(),
+                                        former.zone(),
+                                        MASTER_ID,
+                                        slave.address(),
+                                        term),
+                                externalAddress(slave)))
                 .orElse(this);
     }
 
@@ -119,10 +118,8 @@ record GroupRoute(
             chosen.merge(idForClients(route.brokerId()), route, GroupRoute::newer);
         }
         NavigableMap<Long, String> addresses = new TreeMap<>();
-        chosen.forEach(
-                (id, route) ->
-                        addresses.put(
-                                id, listener.choose(route.address(), externalAddress(route))));
+        chosen.forEach((id, route) ->
+                addresses.put(id, listener.choose(route.address(), externalAddress(route))));
         return addresses;
     }
 

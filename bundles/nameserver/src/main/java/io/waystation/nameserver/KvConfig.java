@@ -121,12 +121,11 @@ final class KvConfig implements NodeAlarmSource {
     /** Returns a copy of a namespace's entries. */
     NavigableMap<String, String> entries(String namespace) {
         NavigableMap<String, String> found = new TreeMap<>();
-        entries.forEach(
-                (name, value) -> {
-                    if (name.namespace().equals(namespace)) {
-                        found.put(name.key(), value);
-                    }
-                });
+        entries.forEach((name, value) -> {
+            if (name.namespace().equals(namespace)) {
+                found.put(name.key(), value);
+            }
+        });
         return found;
     }
 

@@ -111,13 +111,12 @@ final class LocalRoutes {
      */
     synchronized List<SharedEntry> changedSince(long number) {
         List<SharedEntry> changed = new ArrayList<>();
-        groups.forEach(
-                (name, group) -> {
-                    changed.addAll(topicsSince(name, group, number));
-                    if (group.replica != null && group.replica.sequence() > number) {
-                        changed.add(group.replica);
-                    }
-                });
+        groups.forEach((name, group) -> {
+            changed.addAll(topicsSince(name, group, number));
+            if (group.replica != null && group.replica.sequence() > number) {
+                changed.add(group.replica);
+            }
+        });
         return changed;
     }
 
@@ -175,12 +174,11 @@ final class LocalRoutes {
 
     private List<SharedEntry> topicsSince(GroupName name, LocalGroup group, long number) {
         Map<Integer, List<TopicRoute>> buckets = new HashMap<>();
-        group.bucketSequences.forEach(
-                (bucket, changed) -> {
-                    if (changed > number) {
-                        buckets.put(bucket, new ArrayList<>());
-                    }
-                });
+        group.bucketSequences.forEach((bucket, changed) -> {
+            if (changed > number) {
+                buckets.put(bucket, new ArrayList<>());
+            }
+        });
         if (buckets.isEmpty()) {
             return List.of();
         }
@@ -191,14 +189,13 @@ final class LocalRoutes {
             }
         }
         List<SharedEntry> entries = new ArrayList<>();
-        buckets.forEach(
-                (bucket, topics) ->
-                        entries.add(
-                                new SharedEntry(
-                                        group.topicsTerm,
-                                        Objects.requireNonNull(group.bucketSequences.get(bucket)),
-                                        node,
-                                        new Topics(name, bucket, topics))));
+        buckets.forEach((bucket, topics) ->
+                entries.add(
+                        new SharedEntry(
+                                group.topicsTerm,
+                                Objects.requireNonNull(group.bucketSequences.get(bucket)),
+                                node,
+                                new Topics(name, bucket, topics))));
         return entries;
     }
 

@@ -64,12 +64,11 @@ final class MemberConnections implements MemberSocketInterceptor {
      * @return whether the secrets have changed since the last call, so that messages may be lost
      */
     boolean followSecrets() {
-        sessions.forEach(
-                (socket, session) -> {
-                    if (!session.isAccepted().getAsBoolean()) {
-                        end(socket);
-                    }
-                });
+        sessions.forEach((socket, session) -> {
+            if (!session.isAccepted().getAsBoolean()) {
+                end(socket);
+            }
+        });
         List<String> previous = knownSecrets;
         knownSecrets = handshake.secrets();
         return !previous.equals(knownSecrets);

@@ -85,10 +85,9 @@ final class MemberNames extends LocalAddressRegistry {
     private boolean isListed(Address address) {
         return members.get().stream()
                 .map(AddressUtil::getAddressHolder)
-                .anyMatch(
-                        listed ->
-                                listed.getAddress().equals(address.getHost())
-                                        && listed.getPort() == address.getPort());
+                .anyMatch(listed ->
+                        listed.getAddress().equals(address.getHost())
+                                && listed.getPort() == address.getPort());
     }
 
     @Override

@@ -104,7 +104,7 @@ final class MemberSupervisor {
 
     /** Aborts a join, and ends the member in the given way. Takes a bounded time. */
     void stop(Consumer<LifecycleService> end) {
-        boolean unused = executor.abort(STOP_TIMEOUT);
+        boolean _ = executor.abort(STOP_TIMEOUT);
         Joined current = joined;
         if (current != null) {
             end.accept(current.lifecycle);

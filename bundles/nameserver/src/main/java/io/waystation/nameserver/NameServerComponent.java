@@ -194,10 +194,9 @@ public final class NameServerComponent {
             return List.of(settings.hazelcast_list());
         }
         return Arrays.stream(settings.nameserver_list())
-                .map(
-                        server ->
-                                server.substring(0, server.lastIndexOf(':') + 1)
-                                        + settings.hazelcast_port())
+                .map(server ->
+                        server.substring(0, server.lastIndexOf(':') + 1)
+                                + settings.hazelcast_port())
                 .toList();
     }
 

@@ -430,14 +430,13 @@ final class RouteExchange implements RouteRegistry, AutoCloseable {
 
     private void execute(Runnable task) {
         try {
-            thread.execute(
-                    () -> {
-                        try {
-                            task.run();
-                        } catch (RuntimeException e) {
-                            LOG.warn("Route update deferred: {}", e.toString());
-                        }
-                    });
+            thread.execute(() -> {
+                try {
+                    task.run();
+                } catch (RuntimeException e) {
+                    LOG.warn("Route update deferred: {}", e.toString());
+                }
+            });
         } catch (RejectedExecutionException e) {
             LOG.debug("Closed: {}", e.toString());
         }
@@ -446,11 +445,10 @@ final class RouteExchange implements RouteRegistry, AutoCloseable {
     private final class MembershipHandler extends MembershipAdapter {
         @Override
         public void memberAdded(MembershipEvent event) {
-            execute(
-                    () -> {
-                        resendsLeft = RESEND_TICKS;
-                        resendAll();
-                    });
+            execute(() -> {
+                resendsLeft = RESEND_TICKS;
+                resendAll();
+            });
         }
 
         @Override

@@ -78,12 +78,9 @@ final class RouteResponses {
         boolean isLocalOnly =
                 known.values().stream().anyMatch(TopicRoute::isLocalFirst)
                         && known.entrySet().stream()
-                                .anyMatch(
-                                        each ->
-                                                isWritableIn(
-                                                        zone,
-                                                        groups.get(each.getKey()),
-                                                        each.getValue()));
+                                .anyMatch(each ->
+                                        isWritableIn(
+                                                zone, groups.get(each.getKey()), each.getValue()));
         for (Map.Entry<GroupName, TopicRoute> entry : known.entrySet()) {
             GroupRoute group = groups.get(entry.getKey());
             if (group != null && group.isLive()) {
@@ -118,10 +115,9 @@ final class RouteResponses {
         }
         List<GroupRoute> named =
                 liveGroups().stream()
-                        .filter(
-                                group ->
-                                        group.group().value().equals(name)
-                                                || group.representative().cluster().equals(name))
+                        .filter(group ->
+                                group.group().value().equals(name)
+                                        || group.representative().cluster().equals(name))
                         .toList();
         if (named.isEmpty()) {
             return route(name, zone);
@@ -167,11 +163,10 @@ final class RouteResponses {
                 table.groups().keySet().stream()
                         .filter(each -> each.value().equals(groupName))
                         .findFirst()
-                        .orElseThrow(
-                                () ->
-                                        new WireException(
-                                                ResponseCode.SYSTEM_ERROR,
-                                                "no broker group '" + groupName + "' is known"));
+                        .orElseThrow(() ->
+                                new WireException(
+                                        ResponseCode.SYSTEM_ERROR,
+                                        "no broker group '" + groupName + "' is known"));
         if (isWritable) {
             table.writePermissions().add(groupName);
         } else {
@@ -209,12 +204,11 @@ final class RouteResponses {
                 liveGroups().stream().filter(inCluster).map(GroupRoute::group).toList();
         List<String> topics = new ArrayList<>();
         table.topics()
-                .forEach(
-                        (topic, queues) -> {
-                            if (members.stream().anyMatch(queues::containsKey)) {
-                                topics.add(topic);
-                            }
-                        });
+                .forEach((topic, queues) -> {
+                    if (members.stream().anyMatch(queues::containsKey)) {
+                        topics.add(topic);
+                    }
+                });
         return NameList.topics(topics);
     }
 

@@ -122,12 +122,11 @@ final class RouteTable implements RouteRegistry {
     synchronized void replaceTopics(
             GroupName group, Term term, Collection<TopicRoute> all, Predicate<String> scope) {
         Set<String> removed = new HashSet<>();
-        topics.forEach(
-                (topic, queues) -> {
-                    if (scope.test(topic) && queues.containsKey(group)) {
-                        removed.add(topic);
-                    }
-                });
+        topics.forEach((topic, queues) -> {
+            if (scope.test(topic) && queues.containsKey(group)) {
+                removed.add(topic);
+            }
+        });
         all.forEach(topic -> removed.remove(topic.topic()));
         withdrawTopics(group, term, removed);
         publishTopics(group, term, all);
@@ -150,12 +149,11 @@ final class RouteTable implements RouteRegistry {
     public NavigableMap<GroupName, TopicRoute> queues(String topic) {
         NavigableMap<GroupName, TopicRoute> live = groupMap();
         allQueues(topic)
-                .forEach(
-                        (group, queues) -> {
-                            if (group(group).isLive()) {
-                                live.put(group, queues);
-                            }
-                        });
+                .forEach((group, queues) -> {
+                    if (group(group).isLive()) {
+                        live.put(group, queues);
+                    }
+                });
         return live;
     }
 
@@ -172,14 +170,12 @@ final class RouteTable implements RouteRegistry {
 
     private synchronized Map<String, TopicRoute> findAutomaticTopics() {
         Map<String, TopicRoute> found = new HashMap<>();
-        topics.forEach(
-                (topic, queues) ->
-                        queues.forEach(
-                                (group, route) -> {
-                                    if (route.isAutomatic() && group(group).isLive()) {
-                                        found.putIfAbsent(topic, route);
-                                    }
-                                }));
+        topics.forEach((topic, queues) ->
+                queues.forEach((group, route) -> {
+                    if (route.isAutomatic() && group(group).isLive()) {
+                        found.putIfAbsent(topic, route);
+                    }
+                }));
         Map<String, TopicRoute> all = Collections.unmodifiableMap(found);
         automatic = all;
         return all;
@@ -309,10 +305,8 @@ final class RouteTable implements RouteRegistry {
         boolean isChanged = !group.equals(next.put(group.group(), group));
         groups = next;
         if (isChanged) {
-            watchers.changed(
-                    topic ->
-                            TopicNames.isRetry(topic)
-                                    || allQueues(topic).containsKey(group.group()));
+            watchers.changed(topic ->
+                    TopicNames.isRetry(topic) || allQueues(topic).containsKey(group.group()));
         }
     }
 

@@ -80,7 +80,7 @@ final class RouteWatchers {
 
     private void scheduleNotification() {
         if (isIdle.compareAndSet(true, false)) {
-            Thread unused = Thread.ofVirtual().name("route-watchers").start(this::notifyWatchers);
+            Thread _ = Thread.ofVirtual().name("route-watchers").start(this::notifyWatchers);
         }
     }
 

@@ -122,17 +122,14 @@ final class SecretHandshake {
         byte[] actual = read(socket, proof.length, deadlineNs);
         String proven =
                 secrets().stream()
-                        .filter(
-                                each ->
-                                        MessageDigest.isEqual(
-                                                mac(each, otherSide, other, own), actual))
+                        .filter(each ->
+                                MessageDigest.isEqual(mac(each, otherSide, other, own), actual))
                         .findFirst()
-                        .orElseThrow(
-                                () ->
-                                        refused(
-                                                socket,
-                                                "does not have the same cluster secret"
-                                                        + " (cluster.secret)"));
+                        .orElseThrow(() ->
+                                refused(
+                                        socket,
+                                        "does not have the same cluster secret"
+                                                + " (cluster.secret)"));
         BooleanSupplier isAccepted = () -> secrets().contains(proven);
         Session session = new Session(null, null, isAccepted);
         if (offersEncryption && ByteBuffer.wrap(other).getLong() == OFFER) {

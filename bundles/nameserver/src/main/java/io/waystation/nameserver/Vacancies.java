@@ -39,11 +39,8 @@ final class Vacancies {
     void observe(GroupRoute before, GroupRoute after) {
         if (!after.hasMaster()) {
             before.master()
-                    .ifPresent(
-                            former ->
-                                    latest.put(
-                                            after.group(),
-                                            new Vacancy(former, clockNs.getAsLong())));
+                    .ifPresent(former ->
+                            latest.put(after.group(), new Vacancy(former, clockNs.getAsLong())));
         }
     }
 

@@ -91,10 +91,8 @@ class RouteEncryptionTest {
             RouteExchange from, RouteExchange to, GroupName group, List<TopicRoute> topics) {
         RouteTable table = tables.get(started.indexOf(to));
         from.publishTopics(group, term(1), topics);
-        await(
-                () ->
-                        topics.stream()
-                                .allMatch(it -> it.equals(table.allQueues(it.topic()).get(group))));
+        await(() ->
+                topics.stream().allMatch(it -> it.equals(table.allQueues(it.topic()).get(group))));
     }
 
     @Test

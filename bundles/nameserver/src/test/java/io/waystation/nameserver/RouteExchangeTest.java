@@ -176,16 +176,14 @@ class RouteExchangeTest {
         Server two = servers.get(1);
         one.publish(A, term(1), topic("T", 4), topic("U", 4));
         two.publish(B, term(1), topic("T", 2));
-        await(
-                () ->
-                        servers.stream()
-                                .allMatch(
-                                        it ->
-                                                it.hasTopic("T", A)
-                                                        && it.hasTopic("U", A)
-                                                        && it.hasTopic("T", B)
-                                                        && it.addresses(A).size() == 1
-                                                        && it.addresses(B).size() == 1));
+        await(() ->
+                servers.stream()
+                        .allMatch(it ->
+                                it.hasTopic("T", A)
+                                        && it.hasTopic("U", A)
+                                        && it.hasTopic("T", B)
+                                        && it.addresses(A).size() == 1
+                                        && it.addresses(B).size() == 1));
         for (Server server : servers) {
             assertEquals(one.table.queues("T"), server.table.queues("T"));
             assertEquals(Map.of(0L, address(one.broker)), server.addresses(A));
@@ -215,14 +213,12 @@ class RouteExchangeTest {
         // The old master has not noticed the election and keeps publishing itself as master.
         old.publish(A, term(1));
         Map<Long, String> expected = Map.of(0L, address(master.broker));
-        await(
-                () ->
-                        servers.stream()
-                                .allMatch(
-                                        it ->
-                                                it.addresses(A).equals(expected)
-                                                        && it.hasTopic("New", A)
-                                                        && !it.hasTopic("Old", A)));
+        await(() ->
+                servers.stream()
+                        .allMatch(it ->
+                                it.addresses(A).equals(expected)
+                                        && it.hasTopic("New", A)
+                                        && !it.hasTopic("Old", A)));
         old.exchange.publishTopics(A, term(1), List.of(topic("Late", 4)));
         old.publish(B, term(1));
         await(() -> servers.stream().allMatch(it -> it.addresses(B).size() == 1));

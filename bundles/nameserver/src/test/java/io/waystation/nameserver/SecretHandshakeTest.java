@@ -43,15 +43,14 @@ class SecretHandshakeTest {
     }
 
     private CompletableFuture<Void> accepting(SecretHandshake handshake) {
-        return CompletableFuture.runAsync(
-                () -> {
-                    try (Socket socket = server.accept()) {
-                        handshake.onAccept(socket);
-                        socket.getOutputStream().write(77);
-                    } catch (IOException e) {
-                        throw new CompletionException(e);
-                    }
-                });
+        return CompletableFuture.runAsync(() -> {
+            try (Socket socket = server.accept()) {
+                handshake.onAccept(socket);
+                socket.getOutputStream().write(77);
+            } catch (IOException e) {
+                throw new CompletionException(e);
+            }
+        });
     }
 
     private Socket connect() throws IOException {

@@ -98,23 +98,22 @@ final class DriverProperties {
 
     private void add(Map<String, Object> entries) {
         Map<String, String> layer = new HashMap<>();
-        entries.forEach(
-                (name, value) -> {
-                    String text = value.toString();
-                    if (text.trim().isEmpty()) {
-                        return;
-                    }
-                    String other = spellings.put(key(name), name);
-                    String before = layer.put(key(name), text);
-                    if (before != null && !before.equals(text)) {
-                        throw new OMSRuntimeException(
-                                other
-                                        + " and "
-                                        + name
-                                        + " are the same property, with different values. Remove"
-                                        + " one.");
-                    }
-                });
+        entries.forEach((name, value) -> {
+            String text = value.toString();
+            if (text.trim().isEmpty()) {
+                return;
+            }
+            String other = spellings.put(key(name), name);
+            String before = layer.put(key(name), text);
+            if (before != null && !before.equals(text)) {
+                throw new OMSRuntimeException(
+                        other
+                                + " and "
+                                + name
+                                + " are the same property, with different values. Remove"
+                                + " one.");
+            }
+        });
         values.putAll(layer);
     }
 

@@ -47,10 +47,9 @@ public abstract class Endpoint<T> implements Admin {
             return;
         }
         Waystation opened =
-                Errors.call(
-                        () ->
-                                Waystation.connect(
-                                        settings.clientOptions().credentials(() -> credentials)));
+                Errors.call(() ->
+                        Waystation.connect(
+                                settings.clientOptions().credentials(() -> credentials)));
         try {
             running = open(opened);
             client = opened;

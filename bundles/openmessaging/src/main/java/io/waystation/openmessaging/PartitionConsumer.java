@@ -53,12 +53,11 @@ public final class PartitionConsumer extends Endpoint<PartitionConsumer.Session>
         final PollingConsumer consumer;
         final Puller puller;
         final ScheduledExecutorService watcher =
-                Executors.newSingleThreadScheduledExecutor(
-                        task -> {
-                            Thread thread = new Thread(task, "waystation-partitions");
-                            thread.setDaemon(true);
-                            return thread;
-                        });
+                Executors.newSingleThreadScheduledExecutor(task -> {
+                    Thread thread = new Thread(task, "waystation-partitions");
+                    thread.setDaemon(true);
+                    return thread;
+                });
 
         /** The partitions last reported for each topic. Only the watcher uses it. */
         final Map<String, Set<TopicPartition>> reported = new HashMap<>();
@@ -78,9 +77,8 @@ public final class PartitionConsumer extends Endpoint<PartitionConsumer.Session>
     @Override
     Session open(Waystation client) {
         PollingConsumer consumer = client.pollingConsumer(options, this::onAssigned);
-        filters.forEach(
-                (topic, filter) ->
-                        filter.apply(topic, consumer::subscribe, consumer::subscribeSql));
+        filters.forEach((topic, filter) ->
+                filter.apply(topic, consumer::subscribe, consumer::subscribeSql));
         List<MessageQueue> queues = assigned;
         if (queues != null) {
             consumer.assign(queues);
@@ -113,18 +111,16 @@ public final class PartitionConsumer extends Endpoint<PartitionConsumer.Session>
         synchronized (this) {
             listeners = new HashMap<>(partitionListeners);
         }
-        listeners.forEach(
-                (topic, listener) -> {
-                    try {
-                        Set<TopicPartition> partitions =
-                                messages.partitions(session.puller.queues(topic));
-                        if (!partitions.equals(session.reported.put(topic, partitions))) {
-                            listener.onChanged(new LinkedHashSet<>(partitions));
-                        }
-                    } catch (RuntimeException e) {
-                        LOG.warn("Failed to report the partitions of {}: {}", topic, e.toString());
-                    }
-                });
+        listeners.forEach((topic, listener) -> {
+            try {
+                Set<TopicPartition> partitions = messages.partitions(session.puller.queues(topic));
+                if (!partitions.equals(session.reported.put(topic, partitions))) {
+                    listener.onChanged(new LinkedHashSet<>(partitions));
+                }
+            } catch (RuntimeException e) {
+                LOG.warn("Failed to report the partitions of {}: {}", topic, e.toString());
+            }
+        });
     }
 
     @Override

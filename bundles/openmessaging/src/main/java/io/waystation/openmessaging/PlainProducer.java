@@ -36,15 +36,11 @@ public final class PlainProducer extends DirectProducer implements Producer {
     public void sendOneway(Message message) {
         String topic = message.getTopic();
         enqueue(message)
-                .whenComplete(
-                        (receipt, failure) -> {
-                            if (failure != null) {
-                                LOG.warn(
-                                        "A one-way send to {} failed: {}",
-                                        topic,
-                                        failure.getMessage());
-                            }
-                        });
+                .whenComplete((receipt, failure) -> {
+                    if (failure != null) {
+                        LOG.warn("A one-way send to {} failed: {}", topic, failure.getMessage());
+                    }
+                });
     }
 
     @Override

@@ -78,9 +78,8 @@ public abstract class PushConsumer<L> extends Endpoint<PushConsumer.Session>
 
     private void join(Session session) {
         ConsumerOptions subscribed = options.get();
-        filters.forEach(
-                (topic, filter) ->
-                        filter.apply(topic, subscribed::subscribe, subscribed::subscribeSql));
+        filters.forEach((topic, filter) ->
+                filter.apply(topic, subscribed::subscribe, subscribed::subscribeSql));
         session.consumer = consume(session.client, subscribed);
     }
 

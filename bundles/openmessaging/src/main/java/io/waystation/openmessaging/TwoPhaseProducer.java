@@ -121,17 +121,15 @@ public final class TwoPhaseProducer extends Endpoint<TransactionalProducer>
     }
 
     private Prepared store(Message message) {
-        return Errors.call(
-                () -> {
-                    TransactionalProducer producer = running();
-                    io.waystation.client.Message toSend = messages.toSend(message);
-                    // Without a checker, a message whose commit is lost would never be delivered.
-                    checker(toSend.topic());
-                    SendReceipt half = producer.prepare(toSend);
-                    message.setMsgID(half.id());
-                    return MessageMapping.result(
-                            new Prepared(producer, half), message.getTopic(), half);
-                });
+        return Errors.call(() -> {
+            TransactionalProducer producer = running();
+            io.waystation.client.Message toSend = messages.toSend(message);
+            // Without a checker, a message whose commit is lost would never be delivered.
+            checker(toSend.topic());
+            SendReceipt half = producer.prepare(toSend);
+            message.setMsgID(half.id());
+            return MessageMapping.result(new Prepared(producer, half), message.getTopic(), half);
+        });
     }
 
     @Override

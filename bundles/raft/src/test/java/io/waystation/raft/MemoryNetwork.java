@@ -125,17 +125,16 @@ public final class MemoryNetwork implements AutoCloseable {
         }
 
         private void notifyListener(NodeId peer, boolean isConnected) {
-            node.io.execute(
-                    () -> {
-                        if (node.ends.get(name) != this) {
-                            return;
-                        }
-                        if (isConnected) {
-                            listener.connected(peer);
-                        } else {
-                            listener.disconnected(peer);
-                        }
-                    });
+            node.io.execute(() -> {
+                if (node.ends.get(name) != this) {
+                    return;
+                }
+                if (isConnected) {
+                    listener.connected(peer);
+                } else {
+                    listener.disconnected(peer);
+                }
+            });
         }
 
         @Override
@@ -145,12 +144,11 @@ public final class MemoryNetwork implements AutoCloseable {
                 return false;
             }
             ByteBuffer copy = ByteBuffer.allocate(message.remaining()).put(message).flip();
-            target.node.io.execute(
-                    () -> {
-                        if (reachableEndpoint(this, to) == target) {
-                            target.listener.received(node.id, copy.asReadOnlyBuffer());
-                        }
-                    });
+            target.node.io.execute(() -> {
+                if (reachableEndpoint(this, to) == target) {
+                    target.listener.received(node.id, copy.asReadOnlyBuffer());
+                }
+            });
             return true;
         }
 

@@ -99,16 +99,15 @@ final class RaftLogCluster implements AutoCloseable {
      */
     RaftMembers change(UnaryOperator<RaftMembers> step, Predicate<RaftMembers> isDesired) {
         AtomicReference<@Nullable RaftMembers> last = new AtomicReference<>();
-        await(
-                () -> {
-                    LogMember leader = leader();
-                    RaftMembers now = leader.members();
-                    last.set(now);
-                    if (now != null && !isDesired.test(now)) {
-                        leader.change(step.apply(now));
-                    }
-                    return now != null && isDesired.test(now);
-                });
+        await(() -> {
+            LogMember leader = leader();
+            RaftMembers now = leader.members();
+            last.set(now);
+            if (now != null && !isDesired.test(now)) {
+                leader.change(step.apply(now));
+            }
+            return now != null && isDesired.test(now);
+        });
         return Objects.requireNonNull(last.get());
     }
 

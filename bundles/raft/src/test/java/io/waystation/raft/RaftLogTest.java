@@ -63,10 +63,9 @@ class RaftLogTest {
             members.write("a");
             LogMember former = members.leader();
             RaftLog raft = former.raft();
-            RaftLogCluster.await(
-                    () ->
-                            members.all().stream()
-                                    .allMatch(each -> former.id().equals(each.raft().leader())));
+            RaftLogCluster.await(() ->
+                    members.all().stream()
+                            .allMatch(each -> former.id().equals(each.raft().leader())));
             Stall fsync = former.stallVote();
             try {
                 assertTrue(former.handOver(null));
@@ -399,12 +398,11 @@ class RaftLogTest {
     private static void trim(
             RaftLogCluster members, List<String> acknowledged, LogMember excluded) {
         long end = members.leader().store().log().bounds().lastIndex();
-        RaftLogCluster.await(
-                () -> {
-                    write(members, acknowledged, 1, LARGE);
-                    members.all().forEach(LogMember::trim);
-                    return members.all().stream().noneMatch(it -> it != excluded && it.keeps(end));
-                });
+        RaftLogCluster.await(() -> {
+            write(members, acknowledged, 1, LARGE);
+            members.all().forEach(LogMember::trim);
+            return members.all().stream().noneMatch(it -> it != excluded && it.keeps(end));
+        });
     }
 
     private static LogMember other(RaftLogCluster members, LogMember excluded) {
@@ -429,11 +427,10 @@ class RaftLogTest {
      * are allowed.
      */
     private static void awaitAll(RaftLogCluster members, List<String> acknowledged) {
-        RaftLogCluster.await(
-                () -> {
-                    List<String> first = members.all().getFirst().applied();
-                    return first.stream().distinct().toList().equals(acknowledged)
-                            && members.all().stream().allMatch(it -> it.applied().equals(first));
-                });
+        RaftLogCluster.await(() -> {
+            List<String> first = members.all().getFirst().applied();
+            return first.stream().distinct().toList().equals(acknowledged)
+                    && members.all().stream().allMatch(it -> it.applied().equals(first));
+        });
     }
 }

@@ -39,14 +39,13 @@ final class Installation {
                 .map(directory -> Paths.get(directory, "waystation"))
                 .filter(program -> Files.isRegularFile(program) && Files.isExecutable(program))
                 .findFirst()
-                .orElseThrow(
-                        () ->
-                                new IllegalStateException(
-                                        "Waystation is not installed. Install its package, or name"
-                                            + " its directory or .tar.gz in the system property "
-                                                + PROPERTY
-                                                + " or the variable "
-                                                + VARIABLE));
+                .orElseThrow(() ->
+                        new IllegalStateException(
+                                "Waystation is not installed. Install its package, or name"
+                                        + " its directory or .tar.gz in the system property "
+                                        + PROPERTY
+                                        + " or the variable "
+                                        + VARIABLE));
     }
 
     /** Unpacks an archive into the user's cache once, and returns its top directory. */

@@ -48,7 +48,7 @@ final class AddressExchange implements ChannelListener {
         if (open != null) {
             // A failed send is ignored, because a disconnected peer receives the addresses when it
             // connects.
-            boolean unused =
+            boolean _ =
                     open.send(
                             peer,
                             StandardCharsets.UTF_8.encode(String.join("\n", firstHand.values())));

@@ -122,7 +122,7 @@ final class Admission {
 
     /** Records that two nodes are connected, which excludes the earlier machines of both. */
     void connected(NodeId peer, int generation) {
-        List<NodeId> unused = generations.raise(Map.of(self, generations.own(), peer, generation));
+        List<NodeId> _ = generations.raise(Map.of(self, generations.own(), peer, generation));
     }
 
     private boolean stopIfReplaced() {

@@ -170,7 +170,7 @@ final class ClusterNodes {
     synchronized List<NodeId> addDiscovered(Collection<String> entries) {
         List<NodeId> before = List.copyOf(all());
         for (String entry : entries) {
-            boolean unused = addresses.size() < NODES_MAX && add(entry);
+            boolean _ = addresses.size() < NODES_MAX && add(entry);
         }
         List<NodeId> added = new ArrayList<>(all());
         added.removeAll(before);
@@ -244,9 +244,8 @@ final class ClusterNodes {
      */
     void checkLoopback(String bindAddress) {
         checkLoopback("bind.address", bindAddress);
-        addresses.forEach(
-                (node, address) ->
-                        checkLoopback("cluster.nodes, " + node, address.getHostString()));
+        addresses.forEach((node, address) ->
+                checkLoopback("cluster.nodes, " + node, address.getHostString()));
     }
 
     private static void checkLoopback(String setting, String host) {

@@ -116,18 +116,14 @@ final class Dialer {
         }
         ChannelFuture connecting = bootstrap.connect(address);
         channel = connecting.channel();
-        connecting.addListener(
-                done -> {
-                    if (done.isSuccess()) {
-                        long sinceNs = System.nanoTime();
-                        connecting
-                                .channel()
-                                .closeFuture()
-                                .addListener(end -> onDisconnected(sinceNs));
-                    } else {
-                        failed(address, "is unreachable: " + done.cause().getMessage());
-                    }
-                });
+        connecting.addListener(done -> {
+            if (done.isSuccess()) {
+                long sinceNs = System.nanoTime();
+                connecting.channel().closeFuture().addListener(end -> onDisconnected(sinceNs));
+            } else {
+                failed(address, "is unreachable: " + done.cause().getMessage());
+            }
+        });
     }
 
     private void onDisconnected(long sinceNs) {

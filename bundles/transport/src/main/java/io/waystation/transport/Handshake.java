@@ -240,14 +240,13 @@ final class Handshake extends ByteToMessageDecoder {
         SslHandler handler = tls.newHandler(isServer);
         handler.setHandshakeTimeoutMillis(0);
         handler.handshakeFuture()
-                .addListener(
-                        done -> {
-                            if (done.isSuccess()) {
-                                onTlsEstablished(context);
-                            } else {
-                                refuse(context, "fails the TLS handshake: " + done.cause());
-                            }
-                        });
+                .addListener(done -> {
+                    if (done.isSuccess()) {
+                        onTlsEstablished(context);
+                    } else {
+                        refuse(context, "fails the TLS handshake: " + done.cause());
+                    }
+                });
         expireIn(context, Math.max(timeoutMs, TLS_TIMEOUT_MS), "does not finish the TLS handshake");
         // Bytes that arrived with the hello belong to the TLS handshake and must never be treated
         // as decrypted data.
@@ -272,10 +271,8 @@ final class Handshake extends ByteToMessageDecoder {
     private void sendProof(ChannelHandlerContext context) {
         proofs =
                 new ProofExchange(nodes.self(), secrets, localSide, localHello, peerHello, binding);
-        proofs.prove(
-                proof ->
-                        context.writeAndFlush(
-                                Unpooled.wrappedBuffer(proof), context.voidPromise()));
+        proofs.prove(proof ->
+                context.writeAndFlush(Unpooled.wrappedBuffer(proof), context.voidPromise()));
         expected = Expected.PROOF;
     }
 
@@ -332,11 +329,9 @@ final class Handshake extends ByteToMessageDecoder {
         Optional<String> rejection =
                 checks.admission()
                         .rejectionReason(node, greeting)
-                        .or(
-                                () ->
-                                        checks.admission()
-                                                .checkGenerations(
-                                                        node, greeting, this::disconnect));
+                        .or(() ->
+                                checks.admission()
+                                        .checkGenerations(node, greeting, this::disconnect));
         if (rejection.isPresent()) {
             misdialled();
             refuse(context, rejection.get());
@@ -383,14 +378,13 @@ final class Handshake extends ByteToMessageDecoder {
                 && connected != null
                 && arriving != null
                 && connected.incarnation() != arriving.incarnation()) {
-            existing.checkAlive(
-                    isAlive -> {
-                        if (isAlive) {
-                            refuseDuplicate(context, node, connected, arriving);
-                        } else {
-                            admit(context, node);
-                        }
-                    });
+            existing.checkAlive(isAlive -> {
+                if (isAlive) {
+                    refuseDuplicate(context, node, connected, arriving);
+                } else {
+                    admit(context, node);
+                }
+            });
         } else if (existing != null && isOutOfTurn && !isProbe) {
             refuse(context, "claims to be " + node + ", which is already connected");
         } else {

@@ -32,18 +32,15 @@ final class JoinRequests {
         }
         Thread.ofVirtual()
                 .name("transport-join")
-                .start(
-                        () -> {
-                            try {
-                                byte[] response = current.apply(request);
-                                channel.writeAndFlush(
-                                        Unpooled.buffer()
-                                                .writeShort(response.length)
-                                                .writeBytes(response));
-                            } finally {
-                                permits.release();
-                                channel.close();
-                            }
-                        });
+                .start(() -> {
+                    try {
+                        byte[] response = current.apply(request);
+                        channel.writeAndFlush(
+                                Unpooled.buffer().writeShort(response.length).writeBytes(response));
+                    } finally {
+                        permits.release();
+                        channel.close();
+                    }
+                });
     }
 }

@@ -163,13 +163,8 @@ final class Link extends ChannelInboundHandlerAdapter {
         if (!proofs().isPeerAccepted()) {
             close("its cluster secret was retired");
         } else if (proofs().isProofDue()) {
-            proofs().prove(
-                            proof ->
-                                    control(
-                                            ByteBuffer.allocate(1 + proof.length)
-                                                    .put(PROOF)
-                                                    .put(proof)
-                                                    .flip()));
+            proofs().prove(proof ->
+                    control(ByteBuffer.allocate(1 + proof.length).put(PROOF).put(proof).flip()));
         }
     }
 

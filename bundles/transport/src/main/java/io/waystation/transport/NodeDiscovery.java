@@ -47,7 +47,7 @@ final class NodeDiscovery implements ChannelListener {
         if (open != null) {
             // A failed send is ignored, because a disconnected peer receives the list when it
             // connects.
-            boolean unused =
+            boolean _ =
                     open.send(
                             peer,
                             StandardCharsets.UTF_8.encode(String.join("\n", nodes.entries())));

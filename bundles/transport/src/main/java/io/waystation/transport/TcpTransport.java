@@ -507,11 +507,10 @@ public final class TcpTransport
     @Override
     public void close() {
         port.close().awaitUninterruptibly();
-        runOnLoop(
-                () -> {
-                    dialers.values().forEach(Dialer::close);
-                    registry.close();
-                });
+        runOnLoop(() -> {
+            dialers.values().forEach(Dialer::close);
+            registry.close();
+        });
         threads.shutdownGracefully(0, CLOSE_TIMEOUT_MS, TimeUnit.MILLISECONDS)
                 .awaitUninterruptibly(CLOSE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
     }

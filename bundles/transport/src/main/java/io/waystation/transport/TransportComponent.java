@@ -213,7 +213,7 @@ public final class TransportComponent
             close();
             throw new WaystationException(WaystationException.Category.FATAL, reason);
         }
-        var unused = admission.duplicate().thenAcceptAsync(stop);
+        var _ = admission.duplicate().thenAcceptAsync(stop);
     }
 
     @Override

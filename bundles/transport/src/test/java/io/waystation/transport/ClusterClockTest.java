@@ -128,10 +128,9 @@ final class ClusterClockTest {
         return ClusterClock.start(
                 machine,
                 cluster.transport(node),
-                new ThreadEnvironment(
-                        (_, e) -> {
-                            throw new AssertionError(e);
-                        }),
+                new ThreadEnvironment((_, e) -> {
+                    throw new AssertionError(e);
+                }),
                 ReplicaAlarms.NONE);
     }
 

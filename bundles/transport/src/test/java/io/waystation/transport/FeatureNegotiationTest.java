@@ -315,10 +315,9 @@ final class FeatureNegotiationTest {
                 new NodeId(name),
                 Files.createDirectories(homes.resolve(name)),
                 isStandalone,
-                new ThreadEnvironment(
-                        (executor, e) -> {
-                            throw new AssertionError(e);
-                        }));
+                new ThreadEnvironment((executor, e) -> {
+                    throw new AssertionError(e);
+                }));
     }
 
     private NodeFeatures start(String name, String known) throws IOException {
@@ -358,12 +357,11 @@ final class FeatureNegotiationTest {
     }
 
     private static void awaitReachable(NodeFeatures node, int count) {
-        await(
-                () ->
-                        node.status(Set.of()).nodes().stream()
-                                        .filter(UpgradeStatus.NodeLevels::reachable)
-                                        .count()
-                                == count);
+        await(() ->
+                node.status(Set.of()).nodes().stream()
+                                .filter(UpgradeStatus.NodeLevels::reachable)
+                                .count()
+                        == count);
     }
 
     private static void await(BooleanSupplier condition) {

@@ -242,11 +242,10 @@ final class MembershipTest {
      * confirmed.
      */
     private void awaitConfirmed(String node, String id) {
-        await(
-                () -> {
-                    homes.node(node).followController(id);
-                    return Homes.read(stateFile(node)).contains("confirmedId=" + id);
-                });
+        await(() -> {
+            homes.node(node).followController(id);
+            return Homes.read(stateFile(node)).contains("confirmedId=" + id);
+        });
     }
 
     /**

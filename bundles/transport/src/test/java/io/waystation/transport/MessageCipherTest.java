@@ -26,10 +26,8 @@ final class MessageCipherTest {
     void concurrentMessagesDoNotShareACipher() {
         IntStream.range(0, 5_000)
                 .parallel()
-                .forEach(
-                        i ->
-                                assertEquals(
-                                        message(i), receiver.decrypt(sender.encrypt(message(i)))));
+                .forEach(i ->
+                        assertEquals(message(i), receiver.decrypt(sender.encrypt(message(i)))));
     }
 
     @Test

@@ -47,7 +47,7 @@ final class SecretRotationTest {
                                 .toArray(String[]::new));
             }
             RecordingListener received = new RecordingListener();
-            NodeChannel unused = homes.node("n2").openConfidential("c", received);
+            NodeChannel _ = homes.node("n2").openConfidential("c", received);
             NodeChannel sender = homes.node("n1").openConfidential("c", new RecordingListener());
             Homes.await(() -> sender.isConnected(N2) && homes.node("n1").isConnected(N3));
             List<String> expected = new ArrayList<>(List.of("+n1"));
@@ -89,7 +89,7 @@ final class SecretRotationTest {
                     assertTrue(secret(homes, node).advance(step, NEXT));
                     homes.stop("n1", "n2");
                     RecordingListener received = new RecordingListener();
-                    NodeChannel unused = homes.start("n2", "n1").openConfidential("c", received);
+                    NodeChannel _ = homes.start("n2", "n1").openConfidential("c", received);
                     NodeChannel sender =
                             homes.start("n1", "n2").openConfidential("c", new RecordingListener());
                     Homes.await(() -> sender.send(N2, StandardCharsets.UTF_8.encode("hello")));

@@ -141,10 +141,9 @@ class TcpTransportTest {
             sender.await("+n1");
             List<Thread> threads =
                     IntStream.range(0, 4)
-                            .mapToObj(
-                                    t ->
-                                            Thread.ofPlatform()
-                                                    .start(() -> sendAll(channel, "t" + t + " ")))
+                            .mapToObj(t ->
+                                    Thread.ofPlatform()
+                                            .start(() -> sendAll(channel, "t" + t + " ")))
                             .toList();
             for (Thread thread : threads) {
                 thread.join();
@@ -297,7 +296,7 @@ class TcpTransportTest {
         try (TcpTransport second = start(directory, ports, "n2", "n1");
                 TcpTransport third = start(directory, ports, "n3", "n2")) {
             RecordingListener listener = new RecordingListener();
-            var unused = third.open("c", listener);
+            var _ = third.open("c", listener);
             try (TcpTransport first = start(directory, ports, "n1")) {
                 first.open("c", new RecordingListener());
                 listener.await("+n1");

@@ -36,6 +36,7 @@ public final class CodedMessage implements Serializable {
     }
 
     /** Declares a message with a unique code, and a template with the placeholders {0} to {9}. */
+    @SuppressWarnings("JdkObsolete") // Java 8 has no alternative
     public static CodedMessage of(String code, String template, Object... arguments) {
         StringBuffer english = new StringBuffer();
         Matcher at = PLACEHOLDER.matcher(template);

@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -220,6 +221,6 @@ class KeysFileTest {
     }
 
     private Credentials read(String text, String encoding) throws IOException {
-        return Credentials.read(Files.write(file, text.getBytes(encoding)));
+        return Credentials.read(Files.write(file, text.getBytes(Charset.forName(encoding))));
     }
 }

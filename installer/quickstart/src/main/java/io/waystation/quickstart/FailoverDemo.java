@@ -118,10 +118,8 @@ public final class FailoverDemo {
         consumer.subscribe(topic, "*");
         MessageListenerConcurrently listener =
                 (messages, context) -> {
-                    messages.forEach(
-                            message ->
-                                    received.add(
-                                            new String(message.getBody(), StandardCharsets.UTF_8)));
+                    messages.forEach(message ->
+                            received.add(new String(message.getBody(), StandardCharsets.UTF_8)));
                     return ConsumeConcurrentlyStatus.CONSUME_SUCCESS;
                 };
         consumer.registerMessageListener(listener);

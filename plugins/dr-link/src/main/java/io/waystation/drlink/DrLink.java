@@ -224,18 +224,17 @@ public final class DrLink implements DisasterRecovery, AutoCloseable {
     private ReplicaView switchoverSource(GroupName group, String toSite) {
         String from = options.otherThan(toSite);
         return topology.master(from, group)
-                .orElseThrow(
-                        () ->
-                                new WaystationException(
-                                        WaystationException.Category.RETRY,
-                                        Text.of(
-                                                "SWITCHOVER_NEEDS_BOTH_SITES",
-                                                "{0}. A switchover needs both sites; if {1} is"
-                                                        + " lost, use 'waystation dr failover --to"
-                                                        + " {2}'",
-                                                topology.noMaster(from, group),
-                                                from,
-                                                toSite)));
+                .orElseThrow(() ->
+                        new WaystationException(
+                                WaystationException.Category.RETRY,
+                                Text.of(
+                                        "SWITCHOVER_NEEDS_BOTH_SITES",
+                                        "{0}. A switchover needs both sites; if {1} is"
+                                                + " lost, use 'waystation dr failover --to"
+                                                + " {2}'",
+                                        topology.noMaster(from, group),
+                                        from,
+                                        toSite)));
     }
 
     @Override

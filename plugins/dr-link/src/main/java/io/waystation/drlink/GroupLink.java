@@ -120,11 +120,10 @@ final class GroupLink implements AutoCloseable {
         availability.step(own);
         splitBrain.step(own);
         context.lastKnownPeer()
-                .ifPresent(
-                        peer ->
-                                context.group()
-                                        .authority()
-                                        .observeFeatureLevel(peer.status().featureLevel()));
+                .ifPresent(peer ->
+                        context.group()
+                                .authority()
+                                .observeFeatureLevel(peer.status().featureLevel()));
         try {
             // Call linkIfNew before observePeer, which allows a newly started primary to accept
             // writes. This order ensures that a new group's log begins with the record that starts

@@ -32,11 +32,9 @@ record LinkContext(
 
     SiteStatus status() {
         return group.status()
-                .orElseThrow(
-                        () ->
-                                new WaystationException(
-                                        Category.RETRY,
-                                        "The replica of group " + name() + " is closed"));
+                .orElseThrow(() ->
+                        new WaystationException(
+                                Category.RETRY, "The replica of group " + name() + " is closed"));
     }
 
     /** Returns the group's master at the other site, or empty if it is not reachable. */

@@ -86,9 +86,8 @@ public final class LinkOptions {
         this.configuration = configuration;
         configuration
                 .sites()
-                .forEach(
-                        (site, nodes) ->
-                                sites.put(site, nodes.stream().map(LinkOptions::address).toList()));
+                .forEach((site, nodes) ->
+                        sites.put(site, nodes.stream().map(LinkOptions::address).toList()));
         witness = configuration.witness().map(LinkOptions::address).orElse(null);
         limits =
                 new Limits(

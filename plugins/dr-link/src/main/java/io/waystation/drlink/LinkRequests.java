@@ -78,11 +78,9 @@ record LinkRequests(
     private String manage(String message) {
         return host.messages()
                 .get()
-                .orElseThrow(
-                        () ->
-                                new WaystationException(
-                                        Category.RETRY,
-                                        "Node " + options().node() + " is starting"))
+                .orElseThrow(() ->
+                        new WaystationException(
+                                Category.RETRY, "Node " + options().node() + " is starting"))
                 .handle(message);
     }
 

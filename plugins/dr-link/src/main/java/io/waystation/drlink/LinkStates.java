@@ -174,10 +174,9 @@ record LinkStates(LinkOptions options, Topology topology) {
                         .toList();
         if (copies.isEmpty()
                 || masters.stream()
-                        .anyMatch(
-                                master ->
-                                        master.isPrimary()
-                                                || master.status().role() == SiteRole.UNLINKED)) {
+                        .anyMatch(master ->
+                                master.isPrimary()
+                                        || master.status().role() == SiteRole.UNLINKED)) {
             return "";
         }
         return "Neither site is the primary. Unless a switchover is in progress, choose the copy to continue with: %s. What only the other site has is quarantined there"
@@ -239,12 +238,11 @@ record LinkStates(LinkOptions options, Topology topology) {
         return new Condition(
                 MIRRORING,
                 topology.failure(LinkOptions.WITNESS)
-                        .map(
-                                text ->
-                                        Text.of(
-                                                "WITNESS_UNREACHABLE",
-                                                "The witness is unreachable. {0}",
-                                                text))
+                        .map(text ->
+                                Text.of(
+                                        "WITNESS_UNREACHABLE",
+                                        "The witness is unreachable. {0}",
+                                        text))
                         .orElse(Text.plain(primary.status().obstacle())));
     }
 

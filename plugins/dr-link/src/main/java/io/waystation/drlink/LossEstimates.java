@@ -56,11 +56,10 @@ final class LossEstimates {
         mirrorSite = options.otherThan(epoch.primary());
         masters =
                 topology.known(epoch.primary(), group)
-                        .filter(
-                                replica ->
-                                        replica.isPrimary()
-                                                && replica.status().isMaster()
-                                                && replica.status().epoch().equals(epoch))
+                        .filter(replica ->
+                                replica.isPrimary()
+                                        && replica.status().isMaster()
+                                        && replica.status().epoch().equals(epoch))
                         .toList();
     }
 
@@ -129,19 +128,16 @@ final class LossEstimates {
     private boolean isKnownToVoters(long synchronousFrom) {
         return options.witness() == null
                 || Stream.of(LinkOptions.WITNESS, mirrorSite)
-                        .allMatch(
-                                site ->
-                                        topology.promises(site, epoch)
-                                                        .filter(
-                                                                promise ->
-                                                                        promise.isSynchronous()
-                                                                                && promise
-                                                                                                .required()
-                                                                                        >= synchronousFrom)
-                                                        .count()
-                                                >= Math.min(
-                                                        topology.recentReports(site).size(),
-                                                        majority(site)));
+                        .allMatch(site ->
+                                topology.promises(site, epoch)
+                                                .filter(promise ->
+                                                        promise.isSynchronous()
+                                                                && promise.required()
+                                                                        >= synchronousFrom)
+                                                .count()
+                                        >= Math.min(
+                                                topology.recentReports(site).size(),
+                                                majority(site)));
     }
 
     private int majority(String site) {
@@ -161,9 +157,8 @@ final class LossEstimates {
     private @Nullable ReplicaView primary() {
         return masters.stream()
                 .max(
-                        Comparator.comparingLong(
-                                        (ReplicaView master) ->
-                                                master.status().committed().position())
+                        Comparator.comparingLong((ReplicaView master) ->
+                                        master.status().committed().position())
                                 .thenComparingLong(ReplicaView::requestedNs))
                 .orElse(null);
     }
@@ -288,9 +283,8 @@ final class LossEstimates {
                         || Stream.concat(
                                         topology.promises(LinkOptions.WITNESS, epoch),
                                         topology.promises(mirrorSite, epoch))
-                                .anyMatch(
-                                        promise ->
-                                                promise.required() > mirror.committed().position());
+                                .anyMatch(promise ->
+                                        promise.required() > mirror.committed().position());
         return isBehind
                 ? Text.of(
                         "LOSS_LOG_SHORT",

@@ -196,11 +196,10 @@ final class MirrorFetcher {
                 && now.role() == own.role()
                 && now.epoch().equals(own.epoch())
                 && context.peer()
-                        .filter(
-                                peer ->
-                                        peer.remote().equals(source.remote())
-                                                && peer.status().featureLevel()
-                                                        == source.status().featureLevel())
+                        .filter(peer ->
+                                peer.remote().equals(source.remote())
+                                        && peer.status().featureLevel()
+                                                == source.status().featureLevel())
                         .isPresent();
     }
 

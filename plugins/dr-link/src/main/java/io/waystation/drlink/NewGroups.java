@@ -131,9 +131,8 @@ final class NewGroups {
         try {
             context.topology()
                     .witness()
-                    .ifPresent(
-                            witness ->
-                                    witness.assignLog(context.name(), own.epoch().logId(), true));
+                    .ifPresent(witness ->
+                            witness.assignLog(context.name(), own.epoch().logId(), true));
         } catch (WaystationException e) {
             // A witness that runs an earlier release rejects this request. That is harmless,
             // because with such a witness neither site can make itself the primary of a new group.

@@ -180,14 +180,11 @@ final class PrimaryMonitor {
         return context.isDiskStalled().getAsBoolean()
                 && context.topology().failure(LinkOptions.WITNESS).isEmpty()
                 && context.peer()
-                        .filter(
-                                peer ->
-                                        peer.mirrors(own.epoch())
-                                                && peer.node().hasWitness()
-                                                && peer.group().problem().isEmpty()
-                                                && peer.status()
-                                                        .committed()
-                                                        .equals(own.committed()))
+                        .filter(peer ->
+                                peer.mirrors(own.epoch())
+                                        && peer.node().hasWitness()
+                                        && peer.group().problem().isEmpty()
+                                        && peer.status().committed().equals(own.committed()))
                         .isPresent();
     }
 
@@ -227,17 +224,13 @@ final class PrimaryMonitor {
      */
     private void shareLease(SiteStatus own) {
         context.topology().replicas(context.options().site(), context.name()).stream()
-                .filter(
-                        replica ->
-                                replica.group().leaseLeftNs() > 0
-                                        && replica.status().epoch().equals(own.epoch()))
+                .filter(replica ->
+                        replica.group().leaseLeftNs() > 0
+                                && replica.status().epoch().equals(own.epoch()))
                 .mapToLong(replica -> replica.requestedNs() + replica.group().leaseLeftNs())
                 .max()
-                .ifPresent(
-                        untilNs ->
-                                context.group()
-                                        .authority()
-                                        .permitReads(own.epoch().number(), untilNs));
+                .ifPresent(untilNs ->
+                        context.group().authority().permitReads(own.epoch().number(), untilNs));
     }
 
     private long measureLag(LogPoint own, LogPoint mirrored) {

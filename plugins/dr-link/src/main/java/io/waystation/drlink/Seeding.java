@@ -102,10 +102,8 @@ final class Seeding implements AutoCloseable {
             case STAGED -> {
                 requireAllMembers(replicas);
                 if (replicas.stream()
-                        .allMatch(
-                                replica ->
-                                        holdsSnapshot(replica)
-                                                && idOf(replica) == own.snapshotId())) {
+                        .allMatch(replica ->
+                                holdsSnapshot(replica) && idOf(replica) == own.snapshotId())) {
                     seed.retire();
                 } else if (holder(replicas)
                         .filter(first -> idOf(first) != own.snapshotId())
@@ -179,11 +177,10 @@ final class Seeding implements AutoCloseable {
     private boolean needsSnapshot(List<ReplicaView> replicas) {
         return context.group()
                 .status()
-                .filter(
-                        own ->
-                                own.role() == SiteRole.STALE
-                                        || (own.committed().position() == 0
-                                                && holder(replicas).isPresent()))
+                .filter(own ->
+                        own.role() == SiteRole.STALE
+                                || (own.committed().position() == 0
+                                        && holder(replicas).isPresent()))
                 .isPresent();
     }
 

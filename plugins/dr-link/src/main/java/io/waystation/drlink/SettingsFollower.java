@@ -41,10 +41,8 @@ final class SettingsFollower {
             context.group()
                     .status()
                     .filter(SiteStatus::isMaster)
-                    .ifPresent(
-                            own ->
-                                    settings.merge(
-                                            fetch(context, own), own.role() == SiteRole.PRIMARY));
+                    .ifPresent(own ->
+                            settings.merge(fetch(context, own), own.role() == SiteRole.PRIMARY));
         } catch (WaystationException e) {
             // Raise no alarm for a retryable failure, because a separate alarm already reports an
             // unreachable site or controller.
@@ -67,10 +65,8 @@ final class SettingsFollower {
     private List<SharedSettings.Section> fetch(LinkContext context, SiteStatus own) {
         fetched =
                 context.peer()
-                        .filter(
-                                peer ->
-                                        own.epoch().isLinked()
-                                                && peer.status().epoch().equals(own.epoch()))
+                        .filter(peer ->
+                                own.epoch().isLinked() && peer.status().epoch().equals(own.epoch()))
                         .map(peer -> peer.remote().settings(fetched))
                         .orElse(RemoteSettings.NONE);
         return fetched.sections();

@@ -139,10 +139,9 @@ record Switchover(LinkContext context) {
                                             .flatMap(group -> Stream.ofNullable(group.status()))
                                             .filter(condition)
                                             .findFirst()
-                                            .orElseThrow(
-                                                    () ->
-                                                            new WaystationException(
-                                                                    Category.RETRY, "timed out")));
+                                            .orElseThrow(() ->
+                                                    new WaystationException(
+                                                            Category.RETRY, "timed out")));
         } catch (WaystationException e) {
             throw new WaystationException(
                     Category.RETRY, Text.concat(failure, " (", e.text(), ")"), e);

@@ -47,11 +47,10 @@ final class TakeoverPolicy {
                 || !own.isMaster()
                 || own.role() != SiteRole.MIRROR
                 || context.lastKnownPeer()
-                        .filter(
-                                peer ->
-                                        peer.isPrimary()
-                                                && peer.node().hasWitness()
-                                                && peer.status().epoch().equals(own.epoch()))
+                        .filter(peer ->
+                                peer.isPrimary()
+                                        && peer.node().hasWitness()
+                                        && peer.status().epoch().equals(own.epoch()))
                         .isEmpty()) {
             return Optional.empty();
         }
@@ -93,11 +92,10 @@ final class TakeoverPolicy {
         boolean isResponding = primaries.stream().anyMatch(ReplicaView::isRecent);
         boolean isWriting =
                 primaries.stream()
-                        .anyMatch(
-                                replica ->
-                                        replica.isRecent()
-                                                && replica.isWritable()
-                                                && replica.status().isMaster());
+                        .anyMatch(replica ->
+                                replica.isRecent()
+                                        && replica.isWritable()
+                                        && replica.status().isMaster());
         if (isWriting || (isResponding && !wasResponding)) {
             graceFromNs = nowNs;
         }
@@ -109,10 +107,9 @@ final class TakeoverPolicy {
     private static long electionDelayNs(List<ReplicaView> primaries) {
         int extensionMs =
                 primaries.stream()
-                        .mapToInt(
-                                replica ->
-                                        replica.group().failureDetectionMs()
-                                                - NodeTransport.DEFAULT_FAILURE_DETECTION_MS)
+                        .mapToInt(replica ->
+                                replica.group().failureDetectionMs()
+                                        - NodeTransport.DEFAULT_FAILURE_DETECTION_MS)
                         .max()
                         .orElse(0);
         return TimeUnit.MILLISECONDS.toNanos(extensionMs);

@@ -63,9 +63,8 @@ final class Topology implements AutoCloseable {
     void configure(LinkOptions options) {
         List<Peer> next = new ArrayList<>();
         options.sites()
-                .forEach(
-                        (site, addresses) ->
-                                addresses.forEach(address -> next.add(peer(site, address))));
+                .forEach((site, addresses) ->
+                        addresses.forEach(address -> next.add(peer(site, address))));
         InetSocketAddress witness = options.witness();
         if (witness != null) {
             next.add(peer(LinkOptions.WITNESS, witness));
@@ -163,10 +162,8 @@ final class Topology implements AutoCloseable {
     /** Returns the age of the {@link #lastKnown} report, or -1 if there is none. */
     long reportAgeMs(String site, GroupName group) {
         return lastKnown(site, group)
-                .map(
-                        report ->
-                                TimeUnit.NANOSECONDS.toMillis(
-                                        System.nanoTime() - report.requestedNs()))
+                .map(report ->
+                        TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - report.requestedNs()))
                 .orElse(-1L);
     }
 
@@ -192,13 +189,10 @@ final class Topology implements AutoCloseable {
     Optional<SiteQuorum> quorum(String mirrorSite) {
         return peersAt(LinkOptions.WITNESS)
                 .findFirst()
-                .map(
-                        witness ->
-                                new SiteQuorum(
-                                        witness,
-                                        peersAt(mirrorSite)
-                                                .map(SiteQuorum.Member.class::cast)
-                                                .toList()));
+                .map(witness ->
+                        new SiteQuorum(
+                                witness,
+                                peersAt(mirrorSite).map(SiteQuorum.Member.class::cast).toList()));
     }
 
     /** Returns whether a report that was requested at the given time is recent enough to act on. */
@@ -326,11 +320,10 @@ final class Topology implements AutoCloseable {
                     latest == null ? "" : latest.zone(),
                     failure.isEmpty(),
                     replicaViews()
-                            .filter(
-                                    replica ->
-                                            replica.isReachable()
-                                                    && replica.isOpen()
-                                                    && replica.status().isMaster())
+                            .filter(replica ->
+                                    replica.isReachable()
+                                            && replica.isOpen()
+                                            && replica.status().isMaster())
                             .map(replica -> replica.group().name().value())
                             .sorted()
                             .toList());
@@ -353,14 +346,9 @@ final class Topology implements AutoCloseable {
             return latest == null
                     ? Stream.empty()
                     : latest.groups().stream()
-                            .map(
-                                    group ->
-                                            new ReplicaView(
-                                                    remote,
-                                                    latest,
-                                                    group,
-                                                    isReachable,
-                                                    requestedNs));
+                            .map(group ->
+                                    new ReplicaView(
+                                            remote, latest, group, isReachable, requestedNs));
         }
 
         @Override

@@ -33,17 +33,16 @@ final class Workers implements AutoCloseable {
                 Thread.ofPlatform()
                         .daemon()
                         .name(name)
-                        .start(
-                                () -> {
-                                    do {
-                                        try {
-                                            step.run();
-                                        } catch (RuntimeException e) {
-                                            LOG.error("Unexpected failure in {}", name, e);
-                                            pause(TimeUnit.SECONDS.toMillis(1));
-                                        }
-                                    } while (pause(pauseMs));
-                                }));
+                        .start(() -> {
+                            do {
+                                try {
+                                    step.run();
+                                } catch (RuntimeException e) {
+                                    LOG.error("Unexpected failure in {}", name, e);
+                                    pause(TimeUnit.SECONDS.toMillis(1));
+                                }
+                            } while (pause(pauseMs));
+                        }));
     }
 
     /**

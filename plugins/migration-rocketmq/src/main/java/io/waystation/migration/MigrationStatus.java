@@ -71,15 +71,14 @@ public record MigrationStatus(
             Survey survey = links.survey(migration);
             List<ClientState> clients = new ArrayList<>();
             survey.clients()
-                    .forEach(
-                            (client, joined) ->
-                                    clients.add(
-                                            new ClientState(
-                                                    client.kind(),
-                                                    client.group(),
-                                                    client.clientId(),
-                                                    client.address(),
-                                                    joined)));
+                    .forEach((client, joined) ->
+                            clients.add(
+                                    new ClientState(
+                                            client.kind(),
+                                            client.group(),
+                                            client.clientId(),
+                                            client.address(),
+                                            joined)));
             clients.sort(Comparator.comparing(ClientState::joined));
             return new MigrationStatus(
                     true,

@@ -97,10 +97,9 @@ public final class Migrations {
                 SEE_MIGRATION,
                 () ->
                         store.latest()
-                                .map(
-                                        migration ->
-                                                MigrationStatus.observe(
-                                                        migration, links, cluster.nameServers()))
+                                .map(migration ->
+                                        MigrationStatus.observe(
+                                                migration, links, cluster.nameServers()))
                                 .orElseGet(() -> MigrationStatus.idle(cluster.nameServers())));
     }
 
@@ -111,15 +110,14 @@ public final class Migrations {
                 () ->
                         store.latest()
                                 .map(Migration::source)
-                                .map(
-                                        stored ->
-                                                new Source(
-                                                        stored.nameServers(),
-                                                        stored.accessKey(),
-                                                        "",
-                                                        stored.tls(),
-                                                        stored.authorities(),
-                                                        stored.routeRefreshSeconds())));
+                                .map(stored ->
+                                        new Source(
+                                                stored.nameServers(),
+                                                stored.accessKey(),
+                                                "",
+                                                stored.tls(),
+                                                stored.authorities(),
+                                                stored.routeRefreshSeconds())));
     }
 
     /** Previews a start. */

@@ -122,13 +122,11 @@ final class AmqpConnection implements ConnectionListener, QueueListener, Sasl.Lo
         transport.frames.stop();
         Objects.requireNonNull(queues)
                 .close()
-                .whenComplete(
-                        (_, _) ->
-                                transport.guard(
-                                        () -> {
-                                            amqp.close();
-                                            transport.close();
-                                        }));
+                .whenComplete((_, _) ->
+                        transport.guard(() -> {
+                            amqp.close();
+                            transport.close();
+                        }));
     }
 
     @Override

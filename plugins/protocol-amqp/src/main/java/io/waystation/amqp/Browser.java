@@ -61,13 +61,12 @@ final class Browser implements QueueConsumer {
 
     private CompletionStage<Void> fetch() {
         return queues.browse(request.address(), request.selector(), cursor)
-                .thenAccept(
-                        next -> {
-                            page.addAll(next.messages());
-                            cursor = next.next();
-                            isBusy = false;
-                            deliver();
-                        });
+                .thenAccept(next -> {
+                    page.addAll(next.messages());
+                    cursor = next.next();
+                    isBusy = false;
+                    deliver();
+                });
     }
 
     private void deliver() {
@@ -80,11 +79,10 @@ final class Browser implements QueueConsumer {
             listener.onDelivery(page.remove());
         }
         if (credit > 0 && cursor.isPresent()) {
-            fetch().exceptionally(
-                            thrown -> {
-                                listener.onRefused(Errors.refusalOf(thrown));
-                                return null;
-                            });
+            fetch().exceptionally(thrown -> {
+                listener.onRefused(Errors.refusalOf(thrown));
+                return null;
+            });
             return;
         }
         isBusy = false;

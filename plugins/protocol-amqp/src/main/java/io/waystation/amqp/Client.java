@@ -84,27 +84,24 @@ final class Client {
         line.unconfirmed++;
         return line.sender
                 .send(List.of(message), null)
-                .whenComplete(
-                        (_, _) -> {
-                            if (--line.unconfirmed == 0) {
-                                lines.remove(message.destination());
-                            }
-                        });
+                .whenComplete((_, _) -> {
+                    if (--line.unconfirmed == 0) {
+                        lines.remove(message.destination());
+                    }
+                });
     }
 
     /** Continues after a stage, unless the connection has ended by then. */
     <T> CompletionStage<T> after(
             CompletionStage<T> stage, Consumer<T> onSuccess, Consumer<ErrorCondition> onFailure) {
-        return stage.whenComplete(
-                (result, thrown) ->
-                        transport.guard(
-                                () -> {
-                                    if (thrown == null) {
-                                        onSuccess.accept(result);
-                                    } else {
-                                        onFailure.accept(Errors.of(thrown));
-                                    }
-                                }));
+        return stage.whenComplete((result, thrown) ->
+                transport.guard(() -> {
+                    if (thrown == null) {
+                        onSuccess.accept(result);
+                    } else {
+                        onFailure.accept(Errors.of(thrown));
+                    }
+                }));
     }
 
     /** Like {@link #after}, and holds the client's later frames back until then. */

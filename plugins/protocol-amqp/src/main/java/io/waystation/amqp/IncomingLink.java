@@ -82,12 +82,11 @@ final class IncomingLink implements LinkHandler {
         Target wanted = link.getRemoteTarget() instanceof Target given ? given : new Target();
         if (wanted.isDynamic()) {
             return client.createTemporary(wanted.getCapabilities())
-                    .thenAccept(
-                            created -> {
-                                target = created;
-                                isDynamic = true;
-                                link.setTarget(wanted.setAddress(Addresses.format(created)));
-                            });
+                    .thenAccept(created -> {
+                        target = created;
+                        isDynamic = true;
+                        link.setTarget(wanted.setAddress(Addresses.format(created)));
+                    });
         } else if (wanted.getAddress() == null || wanted.getAddress().isEmpty()) {
             link.setTarget(wanted);
             return Client.DONE;

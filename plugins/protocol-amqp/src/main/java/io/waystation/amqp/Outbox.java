@@ -197,16 +197,14 @@ final class Outbox {
     private void drain() {
         isDraining = true;
         consumer.drain()
-                .thenRun(
-                        () ->
-                                client.transport.guard(
-                                        () -> {
-                                            isExhausted = lent > 0 && !isRevoking;
-                                            lent = 0;
-                                            isDraining = false;
-                                            isRevoking = false;
-                                            update();
-                                        }));
+                .thenRun(() ->
+                        client.transport.guard(() -> {
+                            isExhausted = lent > 0 && !isRevoking;
+                            lent = 0;
+                            isDraining = false;
+                            isRevoking = false;
+                            update();
+                        }));
     }
 
     /** The library's credit is negative if a flow has crossed transfers that exceed it. */

@@ -45,38 +45,35 @@ final class OutgoingLink implements LinkHandler, QueueConsumer.Listener, Outbox.
     @Override
     public CompletionStage<Void> attach() {
         return Sources.resolve(client, link)
-                .thenCompose(
-                        source -> {
-                            QueueConsumer consumer =
-                                    source.isBrowser()
-                                            ? new Browser(client.queues, source.request(), this)
-                                            : client.queues.consume(source.request(), this);
-                            return consumer.opened()
-                                    .thenRun(
-                                            () -> {
-                                                open =
-                                                        new Open(
-                                                                source,
-                                                                consumer,
-                                                                new Outbox(
-                                                                        client,
-                                                                        link,
-                                                                        source.request().address(),
-                                                                        consumer,
-                                                                        this));
-                                                isPresettled =
-                                                        source.isBrowser()
-                                                                || link.getRemoteSenderSettleMode()
-                                                                        == SenderSettleMode.SETTLED;
-                                                link.setSource(source.source());
-                                                link.setSenderSettleMode(
-                                                        isPresettled
-                                                                ? SenderSettleMode.SETTLED
-                                                                : SenderSettleMode.UNSETTLED);
-                                                link.setReceiverSettleMode(
-                                                        link.getRemoteReceiverSettleMode());
-                                            });
-                        });
+                .thenCompose(source -> {
+                    QueueConsumer consumer =
+                            source.isBrowser()
+                                    ? new Browser(client.queues, source.request(), this)
+                                    : client.queues.consume(source.request(), this);
+                    return consumer.opened()
+                            .thenRun(() -> {
+                                open =
+                                        new Open(
+                                                source,
+                                                consumer,
+                                                new Outbox(
+                                                        client,
+                                                        link,
+                                                        source.request().address(),
+                                                        consumer,
+                                                        this));
+                                isPresettled =
+                                        source.isBrowser()
+                                                || link.getRemoteSenderSettleMode()
+                                                        == SenderSettleMode.SETTLED;
+                                link.setSource(source.source());
+                                link.setSenderSettleMode(
+                                        isPresettled
+                                                ? SenderSettleMode.SETTLED
+                                                : SenderSettleMode.UNSETTLED);
+                                link.setReceiverSettleMode(link.getRemoteReceiverSettleMode());
+                            });
+                });
     }
 
     @Override

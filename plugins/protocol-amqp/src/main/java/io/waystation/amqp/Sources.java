@@ -50,13 +50,12 @@ final class Sources {
             return lookUp(client, link);
         } else if (source.isDynamic()) {
             return client.createTemporary(source.getCapabilities())
-                    .thenApply(
-                            created ->
-                                    describe(
-                                            client,
-                                            link,
-                                            created,
-                                            source.setAddress(Addresses.format(created))));
+                    .thenApply(created ->
+                            describe(
+                                    client,
+                                    link,
+                                    created,
+                                    source.setAddress(Addresses.format(created))));
         } else if (source.getAddress() == null) {
             throw new QueueException(Reason.DESTINATION_INVALID, "The source has no address");
         }
@@ -75,26 +74,24 @@ final class Sources {
     private static CompletionStage<Resolved> lookUp(Client client, Sender link) {
         boolean isGlobal = Symbols.contains(link.getRemoteDesiredCapabilities(), Symbols.GLOBAL);
         return (isGlobal ? Client.DONE : client.claim())
-                .thenCompose(
-                        _ ->
-                                client.queues.findSubscription(
-                                        isGlobal ? sharedName(link) : link.getName(), isGlobal))
-                .thenApply(
-                        found -> {
-                            Source source =
-                                    new Source()
-                                            .setAddress(Addresses.format(found.address()))
-                                            .setCapabilities(Symbols.TOPIC)
-                                            .setDurable(TerminusDurability.UNSETTLED_STATE)
-                                            .setExpiryPolicy(TerminusExpiryPolicy.NEVER);
-                            if (!found.selector().isEmpty()) {
-                                source.setFilter(
-                                        Map.of(
-                                                Symbol.valueOf("jms-selector"),
-                                                new Filter(SELECTOR_CODE, found.selector())));
-                            }
-                            return new Resolved(found, source);
-                        });
+                .thenCompose(_ ->
+                        client.queues.findSubscription(
+                                isGlobal ? sharedName(link) : link.getName(), isGlobal))
+                .thenApply(found -> {
+                    Source source =
+                            new Source()
+                                    .setAddress(Addresses.format(found.address()))
+                                    .setCapabilities(Symbols.TOPIC)
+                                    .setDurable(TerminusDurability.UNSETTLED_STATE)
+                                    .setExpiryPolicy(TerminusExpiryPolicy.NEVER);
+                    if (!found.selector().isEmpty()) {
+                        source.setFilter(
+                                Map.of(
+                                        Symbol.valueOf("jms-selector"),
+                                        new Filter(SELECTOR_CODE, found.selector())));
+                    }
+                    return new Resolved(found, source);
+                });
     }
 
     private static Resolved describe(

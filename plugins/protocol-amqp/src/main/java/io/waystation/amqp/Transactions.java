@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** The local transactions of a connection, which its coordinator links declare and discharge. */
+@SuppressWarnings("ReferenceEquality") // identity is meant
 final class Transactions {
     private static final int OPEN_MAX = 4_096;
     private static final int ID_BYTES = 16;
@@ -57,14 +58,10 @@ final class Transactions {
 
         private CompletionStage<Void> end(boolean commits) {
             return (commits ? transaction.commit() : transaction.rollBack())
-                    .whenComplete(
-                            (_, thrown) ->
-                                    deferred.forEach(
-                                            (id, settlement) ->
-                                                    (commits && thrown == null
-                                                                    ? settlement
-                                                                    : Settlement.FAILED)
-                                                            .apply(queues, id)));
+                    .whenComplete((_, thrown) ->
+                            deferred.forEach((id, settlement) ->
+                                    (commits && thrown == null ? settlement : Settlement.FAILED)
+                                            .apply(queues, id)));
         }
     }
 

@@ -107,12 +107,11 @@ final class Transport implements Frames.Listener {
     @Override
     public void onFrame(byte[] frame) {
         Engine running = Objects.requireNonNull(engine);
-        guard(
-                () ->
-                        running.ingest(
-                                new ProtonByteArrayBuffer(frame)
-                                        .setWriteOffset(frame.length)
-                                        .convertToReadOnly()));
+        guard(() ->
+                running.ingest(
+                        new ProtonByteArrayBuffer(frame)
+                                .setWriteOffset(frame.length)
+                                .convertToReadOnly()));
         if (running.isFailed()) {
             onFailure(
                     new ErrorCondition(
@@ -150,11 +149,9 @@ final class Transport implements Frames.Listener {
                 channel.eventLoop()
                         .scheduleWithFixedDelay(
                                 () ->
-                                        guard(
-                                                () ->
-                                                        channel.writeAndFlush(
-                                                                Unpooled.wrappedBuffer(
-                                                                        EMPTY_FRAME))),
+                                        guard(() ->
+                                                channel.writeAndFlush(
+                                                        Unpooled.wrappedBuffer(EMPTY_FRAME))),
                                 periodMs,
                                 periodMs,
                                 TimeUnit.MILLISECONDS);
@@ -216,15 +213,13 @@ final class Transport implements Frames.Listener {
         ValueWriter out = new ValueWriter(2 * REASON_BYTES_MAX);
         out.append(EMPTY_FRAME);
         out.describe(Descriptor.CLOSE);
-        out.list(
-                () -> {
-                    out.describe(Descriptor.ERROR);
-                    out.list(
-                            () -> {
-                                out.symbol(error.getCondition().toString());
-                                out.write(StandardCharsets.UTF_8.decode(reason.flip()).toString());
-                            });
-                });
+        out.list(() -> {
+            out.describe(Descriptor.ERROR);
+            out.list(() -> {
+                out.symbol(error.getCondition().toString());
+                out.write(StandardCharsets.UTF_8.decode(reason.flip()).toString());
+            });
+        });
         channel.writeAndFlush(out.buffer().setInt(0, out.buffer().writerIndex()));
     }
 

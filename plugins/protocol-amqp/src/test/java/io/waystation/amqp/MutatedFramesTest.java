@@ -207,17 +207,15 @@ class MutatedFramesTest {
         Deque<Runnable> inTransit = new ArrayDeque<>();
         Engine client = EngineFactory.PROTON.createNonSaslEngine();
         Engine server = EngineFactory.PROTON.createNonSaslEngine();
-        client.outputConsumer(
-                frame -> {
-                    ProtonBuffer copy = frame.copy();
-                    sent.writeBytes(ProtonBufferUtils.toByteArray(frame));
-                    inTransit.add(() -> server.ingest(copy));
-                });
-        server.outputConsumer(
-                frame -> {
-                    ProtonBuffer copy = frame.copy();
-                    inTransit.add(() -> client.ingest(copy));
-                });
+        client.outputConsumer(frame -> {
+            ProtonBuffer copy = frame.copy();
+            sent.writeBytes(ProtonBufferUtils.toByteArray(frame));
+            inTransit.add(() -> server.ingest(copy));
+        });
+        server.outputConsumer(frame -> {
+            ProtonBuffer copy = frame.copy();
+            inTransit.add(() -> client.ingest(copy));
+        });
         openEverything(server.start());
         Connection connection =
                 client.start()

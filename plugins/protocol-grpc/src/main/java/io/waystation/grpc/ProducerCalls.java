@@ -71,16 +71,15 @@ final class ProducerCalls {
             entries.add(result.handle((sent, failure) -> entry(id, sent, failure)));
         }
         return Stages.all(entries)
-                .thenApply(
-                        all ->
-                                SendMessageResponse.newBuilder()
-                                        .setStatus(
-                                                Statuses.combine(
-                                                        all.stream()
-                                                                .map(SendResultEntry::getStatus)
-                                                                .toList()))
-                                        .addAllEntries(all)
-                                        .build());
+                .thenApply(all ->
+                        SendMessageResponse.newBuilder()
+                                .setStatus(
+                                        Statuses.combine(
+                                                all.stream()
+                                                        .map(SendResultEntry::getStatus)
+                                                        .toList()))
+                                .addAllEntries(all)
+                                .build());
     }
 
     private static SendResultEntry entry(
@@ -112,14 +111,13 @@ final class ProducerCalls {
                         request.getTransactionId(),
                         isCommit,
                         call.timeoutMs())
-                .handle(
-                        (_, failure) -> {
-                            Status.Builder status = Statuses.of(failure).toBuilder();
-                            if (status.getCode() == Code.BAD_REQUEST) {
-                                status.setCode(Code.INVALID_TRANSACTION_ID);
-                            }
-                            return EndTransactionResponse.newBuilder().setStatus(status).build();
-                        });
+                .handle((_, failure) -> {
+                    Status.Builder status = Statuses.of(failure).toBuilder();
+                    if (status.getCode() == Code.BAD_REQUEST) {
+                        status.setCode(Code.INVALID_TRANSACTION_ID);
+                    }
+                    return EndTransactionResponse.newBuilder().setStatus(status).build();
+                });
     }
 
     static CompletionStage<RecallMessageResponse> recall(
@@ -127,11 +125,10 @@ final class ProducerCalls {
         return call.session()
                 .producer()
                 .recall(request.getTopic().getName(), request.getRecallHandle(), call.timeoutMs())
-                .thenApply(
-                        id ->
-                                RecallMessageResponse.newBuilder()
-                                        .setStatus(Statuses.OK)
-                                        .setMessageId(id)
-                                        .build());
+                .thenApply(id ->
+                        RecallMessageResponse.newBuilder()
+                                .setStatus(Statuses.OK)
+                                .setMessageId(id)
+                                .build());
     }
 }

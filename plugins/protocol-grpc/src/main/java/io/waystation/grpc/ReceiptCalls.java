@@ -44,18 +44,15 @@ final class ReceiptCalls {
                             .handle((_, failure) -> result(entry, failure)));
         }
         return Stages.all(entries)
-                .thenApply(
-                        all ->
-                                AckMessageResponse.newBuilder()
-                                        .setStatus(
-                                                Statuses.combine(
-                                                        all.stream()
-                                                                .map(
-                                                                        AckMessageResultEntry
-                                                                                ::getStatus)
-                                                                .toList()))
-                                        .addAllEntries(all)
-                                        .build());
+                .thenApply(all ->
+                        AckMessageResponse.newBuilder()
+                                .setStatus(
+                                        Statuses.combine(
+                                                all.stream()
+                                                        .map(AckMessageResultEntry::getStatus)
+                                                        .toList()))
+                                .addAllEntries(all)
+                                .build());
     }
 
     private static AckMessageResultEntry result(
@@ -99,14 +96,13 @@ final class ReceiptCalls {
                 .consumer(request.getGroup().getName())
                 .deadLetter(
                         request.getTopic().getName(), request.getReceiptHandle(), call.timeoutMs())
-                .handle(
-                        (_, failure) -> {
-                            Status status = Statuses.of(failure);
-                            boolean isOutdated = status.getCode() == Code.INVALID_RECEIPT_HANDLE;
-                            return ForwardMessageToDeadLetterQueueResponse.newBuilder()
-                                    .setStatus(isOutdated ? Statuses.OK : status)
-                                    .build();
-                        });
+                .handle((_, failure) -> {
+                    Status status = Statuses.of(failure);
+                    boolean isOutdated = status.getCode() == Code.INVALID_RECEIPT_HANDLE;
+                    return ForwardMessageToDeadLetterQueueResponse.newBuilder()
+                            .setStatus(isOutdated ? Statuses.OK : status)
+                            .build();
+                });
     }
 
     /** Converts an invisible time, and refuses one that is out of range. */

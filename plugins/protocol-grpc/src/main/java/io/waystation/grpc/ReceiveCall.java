@@ -122,22 +122,19 @@ final class ReceiveCall {
                 sent = sent.thenCompose(_ -> call.whenReady());
             }
             sent =
-                    sent.thenRun(
-                            () -> {
-                                if (!call.isEnded()) {
-                                    call.send(
-                                            ReceiveMessageResponse.newBuilder()
-                                                    .setMessage(encoder.encode(topic, delivery))
-                                                    .build());
-                                }
-                            });
+                    sent.thenRun(() -> {
+                        if (!call.isEnded()) {
+                            call.send(
+                                    ReceiveMessageResponse.newBuilder()
+                                            .setMessage(encoder.encode(topic, delivery))
+                                            .build());
+                        }
+                    });
         }
         return sent.whenComplete((_, _) -> call.connection().addUnsent(-storedBytes))
-                .thenApply(
-                        _ ->
-                                ReceiveMessageResponse.newBuilder()
-                                        .setDeliveryTimestamp(
-                                                Times.timestamp(System.currentTimeMillis()))
-                                        .build());
+                .thenApply(_ ->
+                        ReceiveMessageResponse.newBuilder()
+                                .setDeliveryTimestamp(Times.timestamp(System.currentTimeMillis()))
+                                .build());
     }
 }

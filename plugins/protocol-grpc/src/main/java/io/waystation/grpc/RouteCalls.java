@@ -47,22 +47,20 @@ final class RouteCalls {
         Resource topic = request.getTopic();
         ClientSession session = call.session();
         return session.route(topic.getName(), call.timeoutMs())
-                .thenApply(
-                        groups -> {
-                            call.connection().usesTopic(session, topic.getName());
-                            var response = QueryRouteResponse.newBuilder().setStatus(Statuses.OK);
-                            for (TopicQueues group : groups) {
-                                MessageQueue.Builder queue =
-                                        queue(topic, group, request.getEndpoints());
-                                int count = Math.max(group.readQueues(), group.writeQueues());
-                                // Clients cannot handle a route without queues.
-                                for (int id = 0; id < Math.max(count, 1); id++) {
-                                    response.addMessageQueues(
-                                            queue.setId(id).setPermission(permission(group, id)));
-                                }
-                            }
-                            return response.build();
-                        });
+                .thenApply(groups -> {
+                    call.connection().usesTopic(session, topic.getName());
+                    var response = QueryRouteResponse.newBuilder().setStatus(Statuses.OK);
+                    for (TopicQueues group : groups) {
+                        MessageQueue.Builder queue = queue(topic, group, request.getEndpoints());
+                        int count = Math.max(group.readQueues(), group.writeQueues());
+                        // Clients cannot handle a route without queues.
+                        for (int id = 0; id < Math.max(count, 1); id++) {
+                            response.addMessageQueues(
+                                    queue.setId(id).setPermission(permission(group, id)));
+                        }
+                    }
+                    return response.build();
+                });
     }
 
     /**

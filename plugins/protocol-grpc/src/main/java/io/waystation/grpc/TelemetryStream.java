@@ -22,6 +22,7 @@ import java.util.Set;
  * command is read only when the last one is answered and the client has read the answer. Confined
  * to the connection's thread.
  */
+@SuppressWarnings("ReferenceEquality") // identity is meant
 final class TelemetryStream extends ServerCall.Listener<byte[]> {
     private static final int TOPICS_MAX = 1_024;
 

@@ -119,11 +119,9 @@ final class BatchBody {
             throw Request.invalid("properties must be an object");
         }
         Map<String, String> properties = new LinkedHashMap<>();
-        object.forEachEntry(
-                (name, value) ->
-                        properties.put(
-                                unicode(name, "a property's name"),
-                                text(value, "the property " + name)));
+        object.forEachEntry((name, value) ->
+                properties.put(
+                        unicode(name, "a property's name"), text(value, "the property " + name)));
         return properties;
     }
 

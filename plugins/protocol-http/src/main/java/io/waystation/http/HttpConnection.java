@@ -169,7 +169,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject>
 
     private void respond(Exchange current, Response response) {
         current.isComplete = true;
-        boolean unused = connection.reserveRequestBytes(-current.body.size());
+        boolean _ = connection.reserveRequestBytes(-current.body.size());
         isLast |= !HttpUtil.isKeepAlive(current.head);
         FullHttpResponse message =
                 new DefaultFullHttpResponse(

@@ -80,10 +80,9 @@ record Receives(
             fields.put("skipped", received.skipped());
         }
         return Response.ok(fields)
-                .whenLost(
-                        () ->
-                                received.deliveries()
-                                        .forEach(each -> consumer.release(topic, each.receipt())));
+                .whenLost(() ->
+                        received.deliveries()
+                                .forEach(each -> consumer.release(topic, each.receipt())));
     }
 
     CompletionStage<Response> acknowledge(Request request) {
@@ -125,15 +124,14 @@ record Receives(
     CompletionStage<Response> backlog(Request request) {
         request.requireNoOther("none");
         return consumer.backlog(topic, BACKLOG_TIMEOUT_MS)
-                .thenApply(
-                        backlog ->
-                                Response.ok(
-                                        new TreeMap<>(
-                                                Map.of(
-                                                        "messages",
-                                                        backlog.messages(),
-                                                        "unknownBrokerGroups",
-                                                        backlog.unknownBrokerGroups()))));
+                .thenApply(backlog ->
+                        Response.ok(
+                                new TreeMap<>(
+                                        Map.of(
+                                                "messages",
+                                                backlog.messages(),
+                                                "unknownBrokerGroups",
+                                                backlog.unknownBrokerGroups()))));
     }
 
     private static long invisibleMs(Request request, long minSeconds) {

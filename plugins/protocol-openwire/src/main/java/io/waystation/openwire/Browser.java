@@ -74,13 +74,12 @@ final class Browser implements Reader {
         isWaiting = true;
         return client.queues()
                 .browse(queue, Objects.requireNonNullElse(info.getSelector(), ""), next)
-                .thenAccept(
-                        read -> {
-                            page.addAll(read.messages());
-                            next = read.next();
-                            isWaiting = false;
-                            proceed();
-                        });
+                .thenAccept(read -> {
+                    page.addAll(read.messages());
+                    next = read.next();
+                    isWaiting = false;
+                    proceed();
+                });
     }
 
     private void proceed() {
@@ -100,14 +99,12 @@ final class Browser implements Reader {
         } else if (page.isEmpty()) {
             isWaiting = true;
             client.outgoing()
-                    .whenWritable(
-                            () ->
-                                    readPage()
-                                            .exceptionally(
-                                                    thrown -> {
-                                                        fail(Errors.refusalOf(thrown));
-                                                        return null;
-                                                    }));
+                    .whenWritable(() ->
+                            readPage()
+                                    .exceptionally(thrown -> {
+                                        fail(Errors.refusalOf(thrown));
+                                        return null;
+                                    }));
         }
     }
 

@@ -40,10 +40,9 @@ record Client(QueueConnection queues, Outgoing outgoing, Announcements announcem
 
     /** Reports the failure of a call that the plugin has made on its own. */
     void reportFailureOf(CompletionStage<?> call) {
-        call.exceptionally(
-                thrown -> {
-                    outgoing.report(Errors.forJms(Errors.refusalOf(thrown)));
-                    return null;
-                });
+        call.exceptionally(thrown -> {
+            outgoing.report(Errors.forJms(Errors.refusalOf(thrown)));
+            return null;
+        });
     }
 }

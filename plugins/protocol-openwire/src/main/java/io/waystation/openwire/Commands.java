@@ -65,25 +65,24 @@ final class Commands {
         boolean isXa =
                 command instanceof TransactionInfo info
                         && !(info.getTransactionId() instanceof LocalTransactionId);
-        outcome.whenComplete(
-                (result, thrown) -> {
-                    Exception failure =
-                            thrown == null
-                                    ? null
-                                    : isXa
-                                            ? Errors.forXa(Errors.refusalOf(thrown))
-                                            : Errors.forJms(Errors.refusalOf(thrown));
-                    if (needsResponse) {
-                        Response response =
-                                failure != null
-                                        ? new ExceptionResponse(failure)
-                                        : result instanceof Response own ? own : new Response();
-                        response.setCorrelationId(id);
-                        client.outgoing().write(response);
-                    } else if (failure != null) {
-                        client.outgoing().report(failure);
-                    }
-                });
+        outcome.whenComplete((result, thrown) -> {
+            Exception failure =
+                    thrown == null
+                            ? null
+                            : isXa
+                                    ? Errors.forXa(Errors.refusalOf(thrown))
+                                    : Errors.forJms(Errors.refusalOf(thrown));
+            if (needsResponse) {
+                Response response =
+                        failure != null
+                                ? new ExceptionResponse(failure)
+                                : result instanceof Response own ? own : new Response();
+                response.setCorrelationId(id);
+                client.outgoing().write(response);
+            } else if (failure != null) {
+                client.outgoing().report(failure);
+            }
+        });
     }
 
     private CompletionStage<?> start(Command command) {
@@ -133,12 +132,11 @@ final class Commands {
         }
         return Client.DONE
                 .thenCompose(_ -> step.apply(work))
-                .whenComplete(
-                        (_, thrown) -> {
-                            if (thrown != null) {
-                                work.transaction.fail(Errors.refusalOf(thrown));
-                            }
-                        });
+                .whenComplete((_, thrown) -> {
+                    if (thrown != null) {
+                        work.transaction.fail(Errors.refusalOf(thrown));
+                    }
+                });
     }
 
     private CompletionStage<Void> acknowledge(MessageAck ack, @Nullable Work work) {
@@ -177,12 +175,11 @@ final class Commands {
             readers.put(id, reader);
         }
         return reader.opened()
-                .whenComplete(
-                        (_, thrown) -> {
-                            if (thrown != null) {
-                                readers.remove(id);
-                            }
-                        });
+                .whenComplete((_, thrown) -> {
+                    if (thrown != null) {
+                        readers.remove(id);
+                    }
+                });
     }
 
     private CompletionStage<Void> change(DestinationInfo info) {
@@ -230,11 +227,10 @@ final class Commands {
     private CompletionStage<Void> close(List<ConsumerId> ids, long lastSeenId) {
         return CompletableFuture.allOf(
                 ids.stream()
-                        .map(
-                                id ->
-                                        Objects.requireNonNull(readers.remove(id))
-                                                .close(lastSeenId)
-                                                .toCompletableFuture())
+                        .map(id ->
+                                Objects.requireNonNull(readers.remove(id))
+                                        .close(lastSeenId)
+                                        .toCompletableFuture())
                         .toArray(CompletableFuture<?>[]::new));
     }
 }

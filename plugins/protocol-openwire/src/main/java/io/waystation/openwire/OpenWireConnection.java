@@ -175,14 +175,13 @@ final class OpenWireConnection extends ChannelInboundHandlerAdapter
         queues.opened()
                 .thenAccept(name -> outgoing.write(describeBroker(name)))
                 .thenCompose(_ -> claimed)
-                .whenComplete(
-                        (_, thrown) -> {
-                            if (thrown == null) {
-                                respond(info, new Response());
-                            } else {
-                                refuse(info, Errors.forJms(Errors.refusalOf(thrown)));
-                            }
-                        });
+                .whenComplete((_, thrown) -> {
+                    if (thrown == null) {
+                        respond(info, new Response());
+                    } else {
+                        refuse(info, Errors.forJms(Errors.refusalOf(thrown)));
+                    }
+                });
     }
 
     /** Transaction managers join the branches of connections whose brokers have the same id. */

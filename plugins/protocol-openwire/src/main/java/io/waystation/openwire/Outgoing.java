@@ -94,12 +94,11 @@ final class Outgoing {
 
     void whenWritable(Runnable action) {
         channel.writeAndFlush(channel.alloc().buffer(0))
-                .addListener(
-                        written -> {
-                            if (written.isSuccess()) {
-                                action.run();
-                            }
-                        });
+                .addListener(written -> {
+                    if (written.isSuccess()) {
+                        action.run();
+                    }
+                });
     }
 
     ScheduledFuture<?> schedule(long delayMs, Runnable action) {

@@ -30,7 +30,7 @@ import java.util.stream.Collectors;
  * A consumer. Its prefetch is its credit, which each delivery returns with its first
  * acknowledgement of any type.
  */
-@SuppressWarnings("FutureReturnValueIgnored")
+@SuppressWarnings({"FutureReturnValueIgnored", "ReferenceEquality"})
 final class Subscriber implements Reader, QueueConsumer.Listener {
     private static final String DUPLICATE_CAUSE = "Suppressing duplicate delivery";
 
@@ -154,15 +154,14 @@ final class Subscriber implements Reader, QueueConsumer.Listener {
 
     private void expire(Object own) {
         consumer.drain()
-                .thenRun(
-                        () -> {
-                            if (own == pull && !isClosed) {
-                                endPull();
-                                lent--;
-                                client.outgoing().dispatch(info, null);
-                                lend();
-                            }
-                        });
+                .thenRun(() -> {
+                    if (own == pull && !isClosed) {
+                        endPull();
+                        lent--;
+                        client.outgoing().dispatch(info, null);
+                        lend();
+                    }
+                });
     }
 
     private void endPull() {

@@ -59,12 +59,11 @@ final class Transactions {
         if (info.getType() == TransactionInfo.RECOVER) {
             return queues.branches()
                     .recover()
-                    .thenApply(
-                            branches ->
-                                    new DataArrayResponse(
-                                            branches.stream()
-                                                    .map(Transactions::xidOf)
-                                                    .toArray(DataStructure[]::new)));
+                    .thenApply(branches ->
+                            new DataArrayResponse(
+                                    branches.stream()
+                                            .map(Transactions::xidOf)
+                                            .toArray(DataStructure[]::new)));
         } else if (id == null) {
             throw new QueueException(Reason.INVALID, "The transaction id is missing");
         } else if (info.getType() == TransactionInfo.PREPARE) {
@@ -97,11 +96,10 @@ final class Transactions {
                 // The client does not wait for the start, so it learns of a failure at the end.
                 queues.branches()
                         .start(branchOf(id))
-                        .exceptionally(
-                                thrown -> {
-                                    work.transaction.fail(Errors.refusalOf(thrown));
-                                    return null;
-                                });
+                        .exceptionally(thrown -> {
+                            work.transaction.fail(Errors.refusalOf(thrown));
+                            return null;
+                        });
             }
         }
         return Client.DONE;
@@ -131,12 +129,8 @@ final class Transactions {
 
     private CompletionStage<Void> commit(TransactionId id, boolean isOnePhase) {
         if (id.isXATransaction()) {
-            return end(id).thenCompose(
-                            _ ->
-                                    afterwards(
-                                            id,
-                                            true,
-                                            queues.branches().commit(branchOf(id), isOnePhase)));
+            return end(id).thenCompose(_ ->
+                    afterwards(id, true, queues.branches().commit(branchOf(id), isOnePhase)));
         }
         Work work = Objects.requireNonNull(workOf(id));
         open.remove(id);
@@ -157,40 +151,38 @@ final class Transactions {
         boolean isOwn = work != null || ended.containsKey(id);
         return queues.branches()
                 .rollBack(branchOf(id))
-                .exceptionally(
-                        thrown -> {
-                            QueueException refusal = Errors.refusalOf(thrown);
-                            if (isOwn && refusal.reason() == Reason.BRANCH_UNKNOWN) {
-                                return null;
-                            }
-                            throw refusal;
-                        })
+                .exceptionally(thrown -> {
+                    QueueException refusal = Errors.refusalOf(thrown);
+                    if (isOwn && refusal.reason() == Reason.BRANCH_UNKNOWN) {
+                        return null;
+                    }
+                    throw refusal;
+                })
                 .thenRun(() -> complete(id, false));
     }
 
     /** Follows what a step has done to a branch's messages, and says why it was rolled back. */
     private CompletionStage<Void> afterwards(
             TransactionId id, boolean commits, CompletionStage<Void> step) {
-        return step.handle(
-                (_, thrown) -> {
-                    if (thrown == null) {
-                        if (commits) {
-                            complete(id, true);
-                        }
-                        return null;
-                    }
-                    QueueException refusal = Errors.refusalOf(thrown);
-                    if (refusal.reason() != Reason.ROLLED_BACK) {
-                        throw refusal;
-                    }
-                    QueueException cause =
-                            ended.getOrDefault(id, List.of()).stream()
-                                    .flatMap(part -> Stream.ofNullable(part.refusal()))
-                                    .findFirst()
-                                    .orElse(refusal);
-                    complete(id, false);
-                    throw cause;
-                });
+        return step.handle((_, thrown) -> {
+            if (thrown == null) {
+                if (commits) {
+                    complete(id, true);
+                }
+                return null;
+            }
+            QueueException refusal = Errors.refusalOf(thrown);
+            if (refusal.reason() != Reason.ROLLED_BACK) {
+                throw refusal;
+            }
+            QueueException cause =
+                    ended.getOrDefault(id, List.of()).stream()
+                            .flatMap(part -> Stream.ofNullable(part.refusal()))
+                            .findFirst()
+                            .orElse(refusal);
+            complete(id, false);
+            throw cause;
+        });
     }
 
     private void complete(TransactionId id, boolean isCommitted) {

@@ -41,16 +41,15 @@ final class Work {
                 transaction
                         .addTo(branch)
                         .thenRun(() -> hasLeft = true)
-                        .exceptionally(
-                                thrown -> {
-                                    QueueException cause = Errors.refusalOf(thrown);
-                                    if (cause.reason() != QueueException.Reason.ROLLED_BACK) {
-                                        throw cause;
-                                    }
-                                    refusal = cause;
-                                    complete(false);
-                                    return null;
-                                });
+                        .exceptionally(thrown -> {
+                            QueueException cause = Errors.refusalOf(thrown);
+                            if (cause.reason() != QueueException.Reason.ROLLED_BACK) {
+                                throw cause;
+                            }
+                            refusal = cause;
+                            complete(false);
+                            return null;
+                        });
     }
 
     /** Completes when the branch has the work, or has been rolled back. */

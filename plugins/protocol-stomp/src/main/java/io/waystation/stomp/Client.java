@@ -57,10 +57,9 @@ record Client(
 
     @SuppressWarnings("FutureReturnValueIgnored")
     void reportFailureOf(CompletionStage<Void> stage) {
-        stage.exceptionally(
-                thrown -> {
-                    onFailure.accept(thrown);
-                    return null;
-                });
+        stage.exceptionally(thrown -> {
+            onFailure.accept(thrown);
+            return null;
+        });
     }
 }

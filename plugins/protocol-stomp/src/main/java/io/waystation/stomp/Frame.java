@@ -78,12 +78,11 @@ final class Frame {
     /** Throws a {@link QueueException} if the version cannot express a header. */
     ByteBuf encode(Version version, ByteBufAllocator allocator) {
         StringBuilder head = new StringBuilder(command).append('\n');
-        headers.forEach(
-                (name, value) ->
-                        head.append(version.escape(name, true))
-                                .append(':')
-                                .append(version.escape(value, false))
-                                .append('\n'));
+        headers.forEach((name, value) ->
+                head.append(version.escape(name, true))
+                        .append(':')
+                        .append(version.escape(value, false))
+                        .append('\n'));
         ByteBuf out = allocator.ioBuffer(head.length() + body.length + 3);
         ByteBufUtil.writeUtf8(out, head.append('\n'));
         return out.writeBytes(body).writeByte(0).writeByte('\n');

@@ -78,28 +78,22 @@ final class Messages {
         QueueBody body = bodyOf(frame);
         List<String> sources = List.of(frame.get(RECEIVED_FROM, "").split(","));
         return destinations.parseAll(frame.require("destination")).stream()
-                .map(
-                        target ->
-                                QueueMessage.to(target, body)
-                                        .id(id)
-                                        .timestampMs(System.currentTimeMillis())
-                                        .persistent(frame.flag("persistent"))
-                                        .priority(
-                                                (int)
-                                                        frame.number(
-                                                                "priority",
-                                                                DEFAULT_PRIORITY,
-                                                                PRIORITY_MAX))
-                                        .expirationMs(frame.number("expires", 0, TIME_MS_MAX))
-                                        .correlationId(withoutSuffix(frame.find("correlation-id")))
-                                        .replyTo(
-                                                replyTo == null
-                                                        ? null
-                                                        : destinations.parse(replyTo))
-                                        .type(frame.find("type"))
-                                        .properties(properties)
-                                        .sentBack(sources.contains(destinations.format(target)))
-                                        .build())
+                .map(target ->
+                        QueueMessage.to(target, body)
+                                .id(id)
+                                .timestampMs(System.currentTimeMillis())
+                                .persistent(frame.flag("persistent"))
+                                .priority(
+                                        (int)
+                                                frame.number(
+                                                        "priority", DEFAULT_PRIORITY, PRIORITY_MAX))
+                                .expirationMs(frame.number("expires", 0, TIME_MS_MAX))
+                                .correlationId(withoutSuffix(frame.find("correlation-id")))
+                                .replyTo(replyTo == null ? null : destinations.parse(replyTo))
+                                .type(frame.find("type"))
+                                .properties(properties)
+                                .sentBack(sources.contains(destinations.format(target)))
+                                .build())
                 .toList();
     }
 
@@ -124,16 +118,15 @@ final class Messages {
                     destinations.format(message.destination()) + "," + destinations.format(source));
         }
         message.properties()
-                .forEach(
-                        (name, value) -> {
-                            if (!RESERVED.contains(name) && !name.isEmpty()) {
-                                frame.with(
-                                        name,
-                                        value instanceof byte[] bytes
-                                                ? Base64.getEncoder().encodeToString(bytes)
-                                                : value);
-                            }
-                        });
+                .forEach((name, value) -> {
+                    if (!RESERVED.contains(name) && !name.isEmpty()) {
+                        frame.with(
+                                name,
+                                value instanceof byte[] bytes
+                                        ? Base64.getEncoder().encodeToString(bytes)
+                                        : value);
+                    }
+                });
         switch (message.body()) {
             case QueueBody.None _ -> {}
             case QueueBody.Text text -> setText(frame, Objects.requireNonNullElse(text.text(), ""));

@@ -53,12 +53,11 @@ final class Receipts {
     void add(@Nullable String receipt, CompletionStage<?> outcome, Runnable onAnswered) {
         Pending added = new Pending(receipt, onAnswered);
         pending.add(added);
-        outcome.whenComplete(
-                (_, thrown) -> {
-                    added.isDone = true;
-                    added.failure = thrown;
-                    answer();
-                });
+        outcome.whenComplete((_, thrown) -> {
+            added.isDone = true;
+            added.failure = thrown;
+            answer();
+        });
     }
 
     private void answer() {

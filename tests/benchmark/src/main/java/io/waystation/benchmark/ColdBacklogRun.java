@@ -79,7 +79,7 @@ final class ColdBacklogRun {
                     LoadInterval.measure(
                             cost,
                             () -> {
-                                CompletableFuture<Outcome> unused =
+                                CompletableFuture<Outcome> _ =
                                         read.completeAsync(
                                                 () -> consume("G-" + cache, BACKLOG, backlog));
                                 return live.runUntil(mode, read::isDone);

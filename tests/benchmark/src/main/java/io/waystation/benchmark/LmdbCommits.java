@@ -39,9 +39,19 @@ final class LmdbCommits implements GroupCommits {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        env = Env.create().setMapSize(MAP_BYTES).setMaxDbs(2).open(directory.toFile());
-        batches = env.openDbi("batches", DbiFlags.MDB_CREATE);
-        index = env.openDbi("index", DbiFlags.MDB_CREATE);
+        env = Env.builder().mapSize(MAP_BYTES).maxDbs(2).open(directory);
+        batches =
+                env.dbiBuilder()
+                        .name("batches")
+                        .defaultComparator()
+                        .flags(DbiFlags.MDB_CREATE)
+                        .open();
+        index =
+                env.dbiBuilder()
+                        .name("index")
+                        .defaultComparator()
+                        .flags(DbiFlags.MDB_CREATE)
+                        .open();
         new SplittableRandom(1).nextBytes(body);
     }
 

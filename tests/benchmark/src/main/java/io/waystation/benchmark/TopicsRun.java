@@ -98,14 +98,13 @@ final class TopicsRun {
             for (int thread = 0; thread < THREADS; thread++) {
                 int first = thread;
                 running.add(
-                        executor.submit(
-                                () -> {
-                                    try (RawConnection connection = RawConnection.open(address)) {
-                                        for (int i = first; i < topics; i += THREADS) {
-                                            action.accept(connection, "T-" + i);
-                                        }
-                                    }
-                                }));
+                        executor.submit(() -> {
+                            try (RawConnection connection = RawConnection.open(address)) {
+                                for (int i = first; i < topics; i += THREADS) {
+                                    action.accept(connection, "T-" + i);
+                                }
+                            }
+                        }));
             }
             for (Future<?> thread : running) {
                 thread.get();

@@ -314,11 +314,10 @@ final class Browser implements AutoCloseable {
                             .filter(shown -> shown.isDisplayed())
                             .filter(shown -> shown.getText().equals(item))
                             .findFirst()
-                            .map(
-                                    shown -> {
-                                        shown.click();
-                                        return true;
-                                    })
+                            .map(shown -> {
+                                shown.click();
+                                return true;
+                            })
                             .orElse(null);
                 });
     }
@@ -516,11 +515,8 @@ final class Browser implements AutoCloseable {
                             // various exceptions, including "unknown error".
                             .ignoring(WebDriverException.class)
                             .withMessage(what)
-                            .until(
-                                    ignored ->
-                                            Boolean.TRUE.equals(script(IS_IDLE))
-                                                    ? poll.get()
-                                                    : null);
+                            .until(ignored ->
+                                    Boolean.TRUE.equals(script(IS_IDLE)) ? poll.get() : null);
             return Objects.requireNonNull(seen);
         } catch (RuntimeException e) {
             picture("failed");

@@ -128,10 +128,8 @@ final class ActionTableTest {
                 String name = "`" + type.getSimpleName() + "." + test.getName() + "`";
                 Stream.of(test.getAnnotationsByType(CarriesOut.class))
                         .flatMap(ActionTableTest::offers)
-                        .forEach(
-                                offer ->
-                                        tests.computeIfAbsent(offer, none -> new TreeSet<>())
-                                                .add(name));
+                        .forEach(offer ->
+                                tests.computeIfAbsent(offer, none -> new TreeSet<>()).add(name));
             }
         }
         return tests;
@@ -139,11 +137,9 @@ final class ActionTableTest {
 
     private static Stream<ViewAction> offers(CarriesOut done) {
         return Stream.of(done.value())
-                .map(
-                        action ->
-                                new ViewAction(
-                                        done.view(),
-                                        Objects.requireNonNull(ACTIONS.get(action), action)));
+                .map(action ->
+                        new ViewAction(
+                                done.view(), Objects.requireNonNull(ACTIONS.get(action), action)));
     }
 
     private static List<Class<?>> testClasses()

@@ -34,21 +34,18 @@ final class AuditRecords {
         Stream.of(test.getTestMethod().orElseThrow().getAnnotationsByType(CarriesOut.class))
                 .flatMap(each -> Stream.of(each.value()))
                 .filter(action -> !action.startsWith(READ_ONLY_PREFIX))
-                .forEach(
-                        action ->
-                                Awaitility.await("an audit record of " + action)
-                                        .atMost(TIMEOUT)
-                                        .until(() -> isDone(action, homes)));
+                .forEach(action ->
+                        Awaitility.await("an audit record of " + action)
+                                .atMost(TIMEOUT)
+                                .until(() -> isDone(action, homes)));
     }
 
     private static boolean isDone(String action, List<Path> homes) throws IOException {
         for (Path home : homes) {
             if (Files.readString(home.resolve("log/waystation.log"))
                     .lines()
-                    .anyMatch(
-                            line ->
-                                    line.contains(": " + action + " ")
-                                            && line.endsWith(": done"))) {
+                    .anyMatch(line ->
+                            line.contains(": " + action + " ") && line.endsWith(": done"))) {
                 return true;
             }
         }

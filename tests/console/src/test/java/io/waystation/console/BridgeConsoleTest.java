@@ -117,12 +117,11 @@ final class BridgeConsoleTest {
         List<Path> jars =
                 Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
                         .map(Path::of)
-                        .filter(
-                                jar ->
-                                        jar.getFileName()
-                                                .toString()
-                                                .matches(
-                                                        "(activemq-client|hawtbuf|slf4j-api|jakarta.jms-api).*"))
+                        .filter(jar ->
+                                jar.getFileName()
+                                        .toString()
+                                        .matches(
+                                                "(activemq-client|hawtbuf|slf4j-api|jakarta.jms-api).*"))
                         .toList();
         browser.see("#upload");
         jars.forEach(jar -> browser.upload("#upload", jar));

@@ -138,10 +138,8 @@ final class ClusterConsoleTest {
                 () -> {
                     master[0] = cluster.master();
                     return ConsoleCluster.NODES.stream()
-                            .allMatch(
-                                    node ->
-                                            browser.sees(badge + node, "master")
-                                                    == node.equals(master[0]));
+                            .allMatch(node ->
+                                    browser.sees(badge + node, "master") == node.equals(master[0]));
                 });
         return master[0];
     }

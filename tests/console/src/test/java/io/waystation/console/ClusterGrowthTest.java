@@ -82,11 +82,10 @@ final class ClusterGrowthTest {
                     Awaitility.await()
                             .atMost(TestCluster.LIMIT)
                             .ignoreExceptions()
-                            .untilAsserted(
-                                    () ->
-                                            assertEquals(
-                                                    Set.of(),
-                                                    messages.missing(NamedHosts.nameServer(node))));
+                            .untilAsserted(() ->
+                                    assertEquals(
+                                            Set.of(),
+                                            messages.missing(NamedHosts.nameServer(node))));
                     hosts.await(
                             node,
                             "node list",

@@ -88,10 +88,9 @@ final class DeadLetterConsoleTest {
                 () ->
                         node.query("group", "dead-letters")
                                 .valueStream()
-                                .anyMatch(
-                                        row ->
-                                                row.path("group").asText().equals(group)
-                                                        && row.path("pending").asInt() == count));
+                                .anyMatch(row ->
+                                        row.path("group").asText().equals(group)
+                                                && row.path("pending").asInt() == count));
     }
 
     private void confirm(String preview, int count) {

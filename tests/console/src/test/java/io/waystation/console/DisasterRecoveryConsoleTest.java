@@ -42,7 +42,7 @@ final class DisasterRecoveryConsoleTest {
             value = {"RESTORE_BACKUP", "SEE_BACKUPS"})
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void pairsGrowsFailsOverAndBackUnpairsAndRestores() throws Exception {
-        Path unused = SeaweedServer.requireProgram();
+        Path _ = SeaweedServer.requireProgram();
         NamedHosts.runInOwnNetwork(DisasterRecoveryConsoleTest.class);
     }
 
@@ -241,11 +241,9 @@ final class DisasterRecoveryConsoleTest {
                     groups ->
                             groups.findValuesAsText("name").equals(GROUPS)
                                     && groups.valueStream()
-                                            .allMatch(
-                                                    group ->
-                                                            group.path("inSync").size()
-                                                                    == group.path("members")
-                                                                            .size()));
+                                            .allMatch(group ->
+                                                    group.path("inSync").size()
+                                                            == group.path("members").size()));
         }
 
         private void signIn(String node) {

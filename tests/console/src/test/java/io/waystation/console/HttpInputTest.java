@@ -169,7 +169,7 @@ final class HttpInputTest {
     /** Returns the status, which may arrive while the body is still being sent. */
     private int post(String path, String bearer, String body) throws IOException {
         try (Socket socket = begin(path, bearer, body.length())) {
-            Future<?> unused = threads.submit(() -> write(socket, body));
+            Future<?> _ = threads.submit(() -> write(socket, body));
             String status =
                     new String(socket.getInputStream().readNBytes(12), StandardCharsets.UTF_8);
             assertTrue(status.startsWith("HTTP/1.1 "), node::output);

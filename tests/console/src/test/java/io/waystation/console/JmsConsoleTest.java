@@ -243,11 +243,9 @@ final class JmsConsoleTest {
     private void awaitAttribute(String queue, String name, long value) {
         Awaitility.await()
                 .atMost(Duration.ofMillis(TIMEOUT_MS))
-                .until(
-                        () ->
-                                ShownText.contains(
-                                        api.get("/jms/queues/" + queue),
-                                        "\"" + name + "\":" + value));
+                .until(() ->
+                        ShownText.contains(
+                                api.get("/jms/queues/" + queue), "\"" + name + "\":" + value));
     }
 
     private record Branch() implements Xid {

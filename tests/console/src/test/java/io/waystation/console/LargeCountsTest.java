@@ -140,8 +140,7 @@ final class LargeCountsTest {
             for (int probe = 0; probe < ROUNDS; probe++) {
                 few.send(Message.of(QUEUE, "probe").withTag("probe").withKey("probe-" + probe));
                 for (int i = probe; i < MESSAGES; i += ROUNDS) {
-                    var unused =
-                            many.sendAsync(Message.of(QUEUE, "message " + i).withKey("key-" + i));
+                    var _ = many.sendAsync(Message.of(QUEUE, "message " + i).withKey("key-" + i));
                 }
                 assertTrue(many.flush());
             }
@@ -162,16 +161,15 @@ final class LargeCountsTest {
             admin.putTopic(new TopicConfig(QUEUE, 1, 1, 6, false));
             IntStream.range(0, TOPICS)
                     .parallel()
-                    .forEach(
-                            i -> {
-                                admin.putTopic(new TopicConfig("topic-" + i, 1, 1, 6, false));
-                                admin.putGroup(new SubscriptionGroupConfig("group-" + i, 16));
-                            });
+                    .forEach(i -> {
+                        admin.putTopic(new TopicConfig("topic-" + i, 1, 1, 6, false));
+                        admin.putGroup(new SubscriptionGroupConfig("group-" + i, 16));
+                    });
             Semaphore permits = new Semaphore(IN_FLIGHT_MAX);
             try (Producer producer = client.producer(ProducerOptions.group("large"))) {
                 for (int i = 0; i < MESSAGES; i++) {
                     permits.acquire();
-                    var unused =
+                    var _ =
                             producer.sendAsync(Message.of(QUEUE, "message " + i))
                                     .whenComplete((receipt, failure) -> permits.release());
                 }
@@ -237,7 +235,7 @@ final class LargeCountsTest {
     }
 
     private static long time(Browser browser, String clicked, String grid, String text) {
-        Object unused = browser.script(CLICK, clicked, grid, text);
+        Object _ = browser.script(CLICK, clicked, grid, text);
         double[] tookMs = {0};
         browser.until(
                 text,

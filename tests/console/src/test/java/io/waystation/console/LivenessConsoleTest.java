@@ -142,10 +142,9 @@ final class LivenessConsoleTest {
         return TestCluster.JSON
                 .readTree(api.get("/sessions"))
                 .valueStream()
-                .filter(
-                        session ->
-                                session.path("who").asText().equals(ConsoleNode.ADMINISTRATOR)
-                                        && !session.path("isOwn").asBoolean())
+                .filter(session ->
+                        session.path("who").asText().equals(ConsoleNode.ADMINISTRATOR)
+                                && !session.path("isOwn").asBoolean())
                 .findFirst()
                 .orElseThrow();
     }

@@ -171,10 +171,8 @@ final class NamedHosts implements AutoCloseable {
         List<ProcessHandle> all =
                 nodes.stream()
                         .map(processes::remove)
-                        .flatMap(
-                                node ->
-                                        Stream.concat(
-                                                Stream.of(node.toHandle()), node.descendants()))
+                        .flatMap(node ->
+                                Stream.concat(Stream.of(node.toHandle()), node.descendants()))
                         .toList();
         all.forEach(ProcessHandle::destroyForcibly);
         all.forEach(process -> process.onExit().join());
@@ -185,15 +183,13 @@ final class NamedHosts implements AutoCloseable {
         Awaitility.await(command)
                 .atMost(TestCluster.LIMIT)
                 .pollInterval(Duration.ofSeconds(1))
-                .untilAsserted(
-                        () -> {
-                            Outcome outcome = run(node, command);
-                            assertTrue(
-                                    outcome.code() == 0
-                                            && condition.test(
-                                                    TestCluster.JSON.readTree(outcome.out())),
-                                    outcome::toString);
-                        });
+                .untilAsserted(() -> {
+                    Outcome outcome = run(node, command);
+                    assertTrue(
+                            outcome.code() == 0
+                                    && condition.test(TestCluster.JSON.readTree(outcome.out())),
+                            outcome::toString);
+                });
     }
 
     /** Runs a command in this JVM, or on the node's machine if its console is on loopback. */

@@ -99,12 +99,11 @@ final class RolesConsoleTest {
 
     private static void seeOnlyOrders(Browser browser) {
         Map.of("/topics", "#topics", "/groups", "#groups", "/jms", "#destinations")
-                .forEach(
-                        (path, grid) -> {
-                            browser.go(path);
-                            browser.seeText(grid, "orders");
-                            assertFalse(browser.text(grid).contains("wages"), path);
-                        });
+                .forEach((path, grid) -> {
+                    browser.go(path);
+                    browser.seeText(grid, "orders");
+                    assertFalse(browser.text(grid).contains("wages"), path);
+                });
         for (String page : List.of("/topics/details", "/groups/details", "/jms/queue")) {
             browser.go(page + "?name=orders");
             browser.see(".view[data-refreshes]:not([data-refreshes='0'])");

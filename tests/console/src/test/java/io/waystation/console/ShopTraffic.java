@@ -45,7 +45,7 @@ final class ShopTraffic implements AutoCloseable {
         subscribe("fulfilment", ORDERS);
         subscribe("analytics", ORDERS);
         subscribe("billing", PAYMENTS);
-        Future<?> unused = timer.scheduleAtFixedRate(this::round, 0, 1, TimeUnit.SECONDS);
+        Future<?> _ = timer.scheduleAtFixedRate(this::round, 0, 1, TimeUnit.SECONDS);
     }
 
     /**

@@ -178,19 +178,17 @@ final class SitesTest {
 
             Awaitility.await("both CAs at the primary")
                     .atMost(Duration.ofMinutes(1))
-                    .until(
-                            () ->
-                                    Files.readString(east.home().resolve("data/tls/ca.pem"))
-                                                    .split("BEGIN", -1)
-                                                    .length
-                                            == 3);
-            west.restart(
-                    () ->
-                            assertTrue(
-                                    west.home()
-                                            .resolve("data/tls")
-                                            .toFile()
-                                            .renameTo(west.home().resolve("lost").toFile())));
+                    .until(() ->
+                            Files.readString(east.home().resolve("data/tls/ca.pem"))
+                                            .split("BEGIN", -1)
+                                            .length
+                                    == 3);
+            west.restart(() ->
+                    assertTrue(
+                            west.home()
+                                    .resolve("data/tls")
+                                    .toFile()
+                                    .renameTo(west.home().resolve("lost").toFile())));
             browser.seeText("#differences", "Site west has a new CA");
             browser.picture("sites-differences");
             page.press("#confirm-ca");

@@ -176,12 +176,9 @@ final class TopologyConsoleTest {
                 () ->
                         nodes.query("n1", "broker-group", "list")
                                 .valueStream()
-                                .allMatch(
-                                        group ->
-                                                group.path("inSync").size() == replicas
-                                                        && !group.path("master")
-                                                                .asText()
-                                                                .isEmpty()));
+                                .allMatch(group ->
+                                        group.path("inSync").size() == replicas
+                                                && !group.path("master").asText().isEmpty()));
     }
 
     static String consoleUrl(Path home) throws IOException {

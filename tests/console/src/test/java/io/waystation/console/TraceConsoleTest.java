@@ -81,11 +81,8 @@ final class TraceConsoleTest {
                     List<?> rows =
                             ((List<?>) browser.script(ROWS, grid))
                                     .stream()
-                                            .filter(
-                                                    row ->
-                                                            !row.toString()
-                                                                    .contains(
-                                                                            "|Delivery|shipping|"))
+                                            .filter(row ->
+                                                    !row.toString().contains("|Delivery|shipping|"))
                                             .toList();
                     boolean matches = rows.size() == patterns.length;
                     for (int i = 0; matches && i < patterns.length; i++) {

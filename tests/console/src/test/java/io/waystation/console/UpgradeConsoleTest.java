@@ -24,13 +24,8 @@ final class UpgradeConsoleTest {
                 Browser browser = Browser.open(node.url(), "en-US")) {
             // Delete cluster.properties to simulate a home directory from Waystation's first
             // release, which has data but not this file.
-            node.restart(
-                    () ->
-                            assertTrue(
-                                    node.home()
-                                            .resolve("data/cluster.properties")
-                                            .toFile()
-                                            .delete()));
+            node.restart(() ->
+                    assertTrue(node.home().resolve("data/cluster.properties").toFile().delete()));
             assertEquals(1, node.query("cluster", "status").path("featureLevel").asInt());
             ConsoleNode.setUp(browser, node.home());
             browser.go("/upgrade");

@@ -132,11 +132,10 @@ final class Applications {
                         .setClientConfiguration(configuration)
                         .setConsumerGroup(topic)
                         .setSubscriptionExpressions(Map.of(topic, FilterExpression.SUB_ALL))
-                        .setMessageListener(
-                                message -> {
-                                    flow.received(message.getBody().getLong());
-                                    return ConsumeResult.SUCCESS;
-                                })
+                        .setMessageListener(message -> {
+                            flow.received(message.getBody().getLong());
+                            return ConsumeResult.SUCCESS;
+                        })
                         .build());
         clients.add(producer);
         repeat(
@@ -168,14 +167,13 @@ final class Applications {
         Queue queue = consuming.createQueue("jms");
         consuming
                 .createConsumer(queue)
-                .setMessageListener(
-                        message -> {
-                            try {
-                                flow.received(Long.parseLong(message.getBody(String.class)));
-                            } catch (JMSException e) {
-                                flow.failed(-1, e.toString());
-                            }
-                        });
+                .setMessageListener(message -> {
+                    try {
+                        flow.received(Long.parseLong(message.getBody(String.class)));
+                    } catch (JMSException e) {
+                        flow.failed(-1, e.toString());
+                    }
+                });
         repeat(flow, number -> producing.createProducer().send(queue, Long.toString(number)));
     }
 
@@ -189,18 +187,17 @@ final class Applications {
     private void repeat(Flow flow, Send send) {
         Thread.ofPlatform()
                 .daemon()
-                .start(
-                        () -> {
-                            for (long number = 0; !isStopped; number++) {
-                                try {
-                                    send.run(number);
-                                    flow.sent(number);
-                                } catch (Exception e) {
-                                    flow.failed(number, e.toString());
-                                }
-                                LockSupport.parkNanos(PAUSE_NS);
-                            }
-                        });
+                .start(() -> {
+                    for (long number = 0; !isStopped; number++) {
+                        try {
+                            send.run(number);
+                            flow.sent(number);
+                        } catch (Exception e) {
+                            flow.failed(number, e.toString());
+                        }
+                        LockSupport.parkNanos(PAUSE_NS);
+                    }
+                });
     }
 
     void stop() throws Exception {

@@ -68,10 +68,8 @@ final class Deployment implements AutoCloseable {
         configure(producer);
         producer.setSendMsgTimeout(TIMEOUT_MS);
         producer.start();
-        await().until(
-                        () ->
-                                api().getBrokerClusterInfo(TIMEOUT_MS).getBrokerAddrTable().size()
-                                        == groups);
+        await().until(() ->
+                api().getBrokerClusterInfo(TIMEOUT_MS).getBrokerAddrTable().size() == groups);
     }
 
     private List<String> rocketMqSettings(String name) {

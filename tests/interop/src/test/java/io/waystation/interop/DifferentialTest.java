@@ -66,15 +66,14 @@ final class DifferentialTest {
         var actual = runAll(ServerKind.WAYSTATION, scenarios, 1);
         var reference = runAll(ServerKind.ROCKETMQ, scenarios, REFERENCE_ATTEMPTS);
         return scenarios.stream()
-                .map(
-                        scenario ->
-                                DynamicTest.dynamicTest(
-                                        scenario.toString(),
-                                        () ->
-                                                compare(
-                                                        scenario,
-                                                        reference.get(scenario).get(),
-                                                        actual.get(scenario).get())));
+                .map(scenario ->
+                        DynamicTest.dynamicTest(
+                                scenario.toString(),
+                                () ->
+                                        compare(
+                                                scenario,
+                                                reference.get(scenario).get(),
+                                                actual.get(scenario).get())));
     }
 
     private static void compare(

@@ -149,20 +149,17 @@ final class FixedCasesTest {
     /** RocketMQ indexes a message only after acknowledging it. */
     private static void awaitStored(String topic, long messages) {
         Deployment.await()
-                .until(
-                        () ->
-                                deployment
-                                                .api()
-                                                .getTopicStatsInfo(
-                                                        deployment.address(BROKER),
-                                                        topic,
-                                                        TIMEOUT_MS)
-                                                .getOffsetTable()
-                                                .values()
-                                                .stream()
-                                                .mapToLong(queue -> queue.getMaxOffset())
-                                                .sum()
-                                        == messages);
+                .until(() ->
+                        deployment
+                                        .api()
+                                        .getTopicStatsInfo(
+                                                deployment.address(BROKER), topic, TIMEOUT_MS)
+                                        .getOffsetTable()
+                                        .values()
+                                        .stream()
+                                        .mapToLong(queue -> queue.getMaxOffset())
+                                        .sum()
+                                == messages);
     }
 
     private static List<Integer> priorities(List<MessageExt> messages) {

@@ -83,13 +83,11 @@ final class Flow {
     public synchronized String toString() {
         long delayMs =
                 sent.entrySet().stream()
-                        .mapToLong(
-                                each ->
-                                        Duration.between(
-                                                        each.getValue(),
-                                                        received.getOrDefault(
-                                                                each.getKey(), Instant.now()))
-                                                .toMillis())
+                        .mapToLong(each ->
+                                Duration.between(
+                                                each.getValue(),
+                                                received.getOrDefault(each.getKey(), Instant.now()))
+                                        .toMillis())
                         .max()
                         .orElse(0);
         return "%s: %d sent, %d faults, longest send interval %d ms, longest delivery %d ms"

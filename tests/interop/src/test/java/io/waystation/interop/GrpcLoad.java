@@ -52,11 +52,10 @@ final class GrpcLoad implements AutoCloseable {
                         .setClientConfiguration(configuration)
                         .setConsumerGroup("load")
                         .setSubscriptionExpressions(Map.of(topic, FilterExpression.SUB_ALL))
-                        .setMessageListener(
-                                message -> {
-                                    received.add(message.getBody().getLong());
-                                    return ConsumeResult.SUCCESS;
-                                })
+                        .setMessageListener(message -> {
+                            received.add(message.getBody().getLong());
+                            return ConsumeResult.SUCCESS;
+                        })
                         .build();
         producer =
                 CLIENTS.newProducerBuilder()
@@ -97,13 +96,12 @@ final class GrpcLoad implements AutoCloseable {
         }
         Deployment.await()
                 .atMost(Duration.ofMinutes(3))
-                .untilAsserted(
-                        () ->
-                                assertEquals(
-                                        List.of(),
-                                        acknowledged.stream()
-                                                .filter(number -> !received.contains(number))
-                                                .toList()));
+                .untilAsserted(() ->
+                        assertEquals(
+                                List.of(),
+                                acknowledged.stream()
+                                        .filter(number -> !received.contains(number))
+                                        .toList()));
     }
 
     @Override

@@ -167,15 +167,14 @@ final class GrpcProxyTest {
                 new MessageQueue("%DLQ%" + name, deployment.brokers().getFirst(), 0);
         Deployment.await()
                 .ignoreExceptions()
-                .until(
-                        () ->
-                                deployment
-                                                .api()
-                                                .getMaxOffset(
-                                                        deployment.first().brokerAddress(),
-                                                        deadLetters,
-                                                        Deployment.TIMEOUT_MS)
-                                        == 1);
+                .until(() ->
+                        deployment
+                                        .api()
+                                        .getMaxOffset(
+                                                deployment.first().brokerAddress(),
+                                                deadLetters,
+                                                Deployment.TIMEOUT_MS)
+                                == 1);
         assertEquals(List.of("a", "a"), awaitBodies(2));
     }
 
@@ -201,11 +200,10 @@ final class GrpcProxyTest {
                 CLIENTS.newProducerBuilder()
                         .setClientConfiguration(configuration)
                         .setTopics(name)
-                        .setTransactionChecker(
-                                half ->
-                                        body(half).equals("checked")
-                                                ? TransactionResolution.COMMIT
-                                                : TransactionResolution.UNKNOWN)
+                        .setTransactionChecker(half ->
+                                body(half).equals("checked")
+                                        ? TransactionResolution.COMMIT
+                                        : TransactionResolution.UNKNOWN)
                         .build();
         clients.push(producer);
         return producer;
@@ -243,11 +241,10 @@ final class GrpcProxyTest {
                         .setClientConfiguration(configuration)
                         .setConsumerGroup(name)
                         .setSubscriptionExpressions(Map.of(name, new FilterExpression("wanted")))
-                        .setMessageListener(
-                                message -> {
-                                    received.add(message);
-                                    return result;
-                                })
+                        .setMessageListener(message -> {
+                            received.add(message);
+                            return result;
+                        })
                         .build());
     }
 

@@ -185,10 +185,9 @@ broker.advertisedPort = %d
             start(nodes, node, CLUSTER);
         }
         await().ignoreExceptions()
-                .until(
-                        () ->
-                                Files.readString(nodes.home("n1").resolve("log/waystation.log"))
-                                        .contains("Name server listening"));
+                .until(() ->
+                        Files.readString(nodes.home("n1").resolve("log/waystation.log"))
+                                .contains("Name server listening"));
         nodes.network.register("n3");
         NAMES.forEach(node -> nodes.awaitOutput(node, "READY "));
         nodes.awaitHealthy("n1");
@@ -212,14 +211,10 @@ external.brokerPort = %d
     private static void awaitReplicas(Admin admin, String group, int port) {
         Set<String> expected =
                 NAMES.stream().map(node -> outside(node, port)).collect(Collectors.toSet());
-        await().untilAsserted(
-                        () ->
-                                assertEquals(
-                                        expected,
-                                        Set.copyOf(
-                                                admin.brokers()
-                                                        .getOrDefault(group, Map.of())
-                                                        .values())));
+        await().untilAsserted(() ->
+                assertEquals(
+                        expected,
+                        Set.copyOf(admin.brokers().getOrDefault(group, Map.of()).values())));
     }
 
     private static void sendByGrpc(String node) throws Exception {

@@ -115,11 +115,8 @@ final class MigrationProceduresTest {
                     "-a",
                     "+message.type=PRIORITY");
             old.mqadmin("updateSubGroup", "-b", source.brokerAddress(), "-g", "listeners");
-            await(
-                    () ->
-                            assertTrue(
-                                    admin.topics()
-                                            .containsAll(List.of("jobs", "events", "urgent"))));
+            await(() ->
+                    assertTrue(admin.topics().containsAll(List.of("jobs", "events", "urgent"))));
         }
         migrate(
                 1,
@@ -195,11 +192,10 @@ final class MigrationProceduresTest {
                 .setClientConfiguration(configuration(endpoint))
                 .setConsumerGroup("listeners")
                 .setSubscriptionExpressions(Map.of("events", FilterExpression.SUB_ALL))
-                .setMessageListener(
-                        message -> {
-                            received.add(UTF_8.decode(message.getBody()).toString());
-                            return ConsumeResult.SUCCESS;
-                        })
+                .setMessageListener(message -> {
+                    received.add(UTF_8.decode(message.getBody()).toString());
+                    return ConsumeResult.SUCCESS;
+                })
                 .build();
     }
 

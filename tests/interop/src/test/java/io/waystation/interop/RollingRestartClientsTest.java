@@ -93,11 +93,8 @@ final class RollingRestartClientsTest {
         Instant start = Instant.now();
         for (Flow flow : flows) {
             Deployment.await()
-                    .untilAsserted(
-                            () ->
-                                    assertTrue(
-                                            flow.flowsSince(start),
-                                            () -> flow + " " + flow.faults()));
+                    .untilAsserted(() ->
+                            assertTrue(flow.flowsSince(start), () -> flow + " " + flow.faults()));
         }
     }
 

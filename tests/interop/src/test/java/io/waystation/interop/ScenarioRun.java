@@ -374,12 +374,11 @@ final class ScenarioRun {
             String title, Map<MessageQueue, T> table, Function<T, Object> describe) {
         StringBuilder line = new StringBuilder(title);
         new TreeMap<>(table)
-                .forEach(
-                        (queue, value) ->
-                                line.append(' ')
-                                        .append(label(queue))
-                                        .append('=')
-                                        .append(describe.apply(value)));
+                .forEach((queue, value) ->
+                        line.append(' ')
+                                .append(label(queue))
+                                .append('=')
+                                .append(describe.apply(value)));
         transcript.add(line.toString());
     }
 

@@ -79,7 +79,7 @@ final class TracedApplication {
             }
             span.end();
         }
-        boolean unused = missing.await(3, TimeUnit.MINUTES);
+        boolean _ = missing.await(3, TimeUnit.MINUTES);
     }
 
     private void received(String reader, byte[] body) {

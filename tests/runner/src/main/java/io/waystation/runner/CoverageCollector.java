@@ -31,7 +31,7 @@ final class CoverageCollector {
 
     /** Listens until the JVM exits. */
     CoverageCollector() throws IOException {
-        Thread unused = Thread.startVirtualThread(this::accept);
+        Thread _ = Thread.startVirtualThread(this::accept);
     }
 
     /** Returns the flag that makes a JVM report to this collector. */
@@ -51,7 +51,7 @@ final class CoverageCollector {
         try {
             while (true) {
                 Socket jvm = port.accept();
-                Thread unused = Thread.startVirtualThread(() -> receive(jvm));
+                Thread _ = Thread.startVirtualThread(() -> receive(jvm));
             }
         } catch (IOException e) {
             throw new IllegalStateException("Failed to accept a JVM", e);
@@ -65,7 +65,7 @@ final class CoverageCollector {
                     new RemoteControlReader(new BufferedInputStream(jvm.getInputStream()));
             responses.setSessionInfoVisitor(_ -> {});
             responses.setExecutionDataVisitor(this::add);
-            Thread unused = Thread.startVirtualThread(() -> poll(requests));
+            Thread _ = Thread.startVirtualThread(() -> poll(requests));
             while (responses.read()) {
                 // The visitor has stored the response.
             }

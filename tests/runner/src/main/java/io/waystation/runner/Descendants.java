@@ -85,10 +85,8 @@ final class Descendants {
     private List<ProcessHandle> find(Process jvm) {
         String session = Long.toString(jvm.pid());
         return pids().stream()
-                .filter(
-                        pid ->
-                                sessionOf(pid).equals(session)
-                                        || read(pid, "environ").contains(marker))
+                .filter(pid ->
+                        sessionOf(pid).equals(session) || read(pid, "environ").contains(marker))
                 .flatMap(pid -> ProcessHandle.of(pid).stream())
                 .flatMap(found -> Stream.concat(Stream.of(found), found.descendants()))
                 .toList();

@@ -89,13 +89,12 @@ public final class Qualification {
         List<Batch> batches = new ArrayList<>();
         units.stream()
                 .collect(Collectors.groupingBy(unit -> List.of(unit.suite(), unit.module())))
-                .forEach(
-                        (key, same) ->
-                                batches.add(
-                                        new Batch(
-                                                key.get(0),
-                                                key.get(1),
-                                                same.stream().map(Unit::test).toList())));
+                .forEach((key, same) ->
+                        batches.add(
+                                new Batch(
+                                        key.get(0),
+                                        key.get(1),
+                                        same.stream().map(Unit::test).toList())));
         if (batches.stream().anyMatch(Batch::isIsolated)) {
             NetworkNamespace.requireSupport();
         }

@@ -22,7 +22,7 @@ record Row(Unit unit, Status status, Result result) {
         rows.stream()
                 .sorted(
                         Comparator.comparing(Row::status)
-                                .thenComparing(row -> -row.result.seconds()))
+                                .thenComparingDouble(row -> -row.result.seconds()))
                 .forEach(out::println);
         rows.stream()
                 .collect(

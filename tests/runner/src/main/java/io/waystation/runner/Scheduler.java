@@ -41,8 +41,9 @@ final class Scheduler {
         // The short tier fails soonest. Then large and long jobs start, and small ones fill gaps.
         waiting.sort(
                 Comparator.comparing((Batch batch) -> !batch.suite().equals(Unit.SHORT))
-                        .thenComparing(batch -> -batch.cores())
-                        .thenComparing(batch -> -history.seconds(batch.suite(), batch.module())));
+                        .thenComparingDouble(batch -> -batch.cores())
+                        .thenComparingDouble(
+                                batch -> -history.seconds(batch.suite(), batch.module())));
         Runtime.getRuntime().addShutdownHook(new Thread(this::abort));
         while (!waiting.isEmpty() || !running.isEmpty()) {
             step(waiting);

@@ -37,16 +37,15 @@ record Selection(Reactor reactor, PathTable table, List<Unit> units) {
             needs.computeIfAbsent(needOf(file), _ -> new ArrayList<>()).add(file);
         }
         Set<Unit> selected = new TreeSet<>();
-        needs.forEach(
-                (need, causes) -> {
-                    units.stream().filter(need.rule::selects).forEach(selected::add);
-                    out.printf(
-                            "%s%s%n    selects %s (%s)%n",
-                            causes.getFirst(),
-                            causes.size() > 1 ? " and " + (causes.size() - 1) + " more" : "",
-                            words(need.rule.names()),
-                            need.reason);
-                });
+        needs.forEach((need, causes) -> {
+            units.stream().filter(need.rule::selects).forEach(selected::add);
+            out.printf(
+                    "%s%s%n    selects %s (%s)%n",
+                    causes.getFirst(),
+                    causes.size() > 1 ? " and " + (causes.size() - 1) + " more" : "",
+                    words(need.rule.names()),
+                    need.reason);
+        });
         out.printf(
                 "Changed paths: %d. Selected classes: %d. Selected suites: %s.%n%n",
                 files.size(),

@@ -41,11 +41,10 @@ public final class ShortTier implements Scheduler.Listener {
         // A callback would block the common pool, which the shutdown hook needs.
         Thread.ofPlatform()
                 .daemon()
-                .start(
-                        () -> {
-                            parent.onExit().join();
-                            System.exit(1);
-                        });
+                .start(() -> {
+                    parent.onExit().join();
+                    System.exit(1);
+                });
     }
 
     boolean run(Options options) throws IOException, InterruptedException {
@@ -87,7 +86,7 @@ public final class ShortTier implements Scheduler.Listener {
     boolean conclude() {
         List<Row> slowest =
                 rows.stream()
-                        .sorted(Comparator.comparing(row -> -row.result().seconds()))
+                        .sorted(Comparator.comparingDouble(row -> -row.result().seconds()))
                         .limit(SLOWEST_SHOWN)
                         .toList();
         print("The slowest classes (" + TABLE + " has all):", slowest::contains);
@@ -109,7 +108,7 @@ public final class ShortTier implements Scheduler.Listener {
         List<Row> matching =
                 rows.stream()
                         .filter(filter)
-                        .sorted(Comparator.comparing(row -> -row.result().seconds()))
+                        .sorted(Comparator.comparingDouble(row -> -row.result().seconds()))
                         .toList();
         if (!matching.isEmpty()) {
             out.printf("%n%s%n%s%n", title, Row.HEADER);

@@ -72,14 +72,13 @@ record TestJvms(Reactor reactor, Map<String, String> overrides) {
     private static String expand(String text, Map<String, String> values) {
         return REFERENCE
                 .matcher(text)
-                .replaceAll(
-                        match -> {
-                            String value = values.get(match.group(1));
-                            if (value == null) {
-                                throw new RunnerException("No POM defines " + match.group());
-                            }
-                            return Matcher.quoteReplacement(expand(value, values));
-                        });
+                .replaceAll(match -> {
+                    String value = values.get(match.group(1));
+                    if (value == null) {
+                        throw new RunnerException("No POM defines " + match.group());
+                    }
+                    return Matcher.quoteReplacement(expand(value, values));
+                });
     }
 
     private String classPath(String module) throws IOException {

@@ -26,6 +26,7 @@ import java.util.Set;
  * Checks the invariants of a simulated cluster at every controller decision, commit, truncation and
  * acknowledgement.
  */
+@SuppressWarnings("ReferenceEquality") // identity is meant
 final class ClusterCheck {
     private final Oracle oracle;
     private final SimulatedController controller;
@@ -125,13 +126,9 @@ final class ClusterCheck {
         if (frame.kind() == FrameKind.RECORD) {
             List<NodeId> copies =
                     nodes.stream()
-                            .filter(
-                                    node ->
-                                            node.isRecentlyWiped()
-                                                    || frame.term()
-                                                            .equals(
-                                                                    node.durableTerm(
-                                                                            frame.index())))
+                            .filter(node ->
+                                    node.isRecentlyWiped()
+                                            || frame.term().equals(node.durableTerm(frame.index())))
                             .map(ClusterNode::id)
                             .toList();
             copiesAtCommit.put(BatchRecord.of(frame.payload()).position(), copies);
@@ -297,14 +294,13 @@ final class ClusterCheck {
      */
     void checkAcknowledgedIsKept() {
         losses.check(quarantined);
-        acknowledgedEarly.forEach(
-                (number, node) ->
-                        Violation.unless(
-                                oracle.isStored(number) || quarantined.contains(number),
-                                Rule.ACKNOWLEDGED_IS_KEPT,
-                                "message %s was acknowledged by %s and is nowhere",
-                                number,
-                                node));
+        acknowledgedEarly.forEach((number, node) ->
+                Violation.unless(
+                        oracle.isStored(number) || quarantined.contains(number),
+                        Rule.ACKNOWLEDGED_IS_KEPT,
+                        "message %s was acknowledged by %s and is nowhere",
+                        number,
+                        node));
     }
 
     /**

@@ -128,11 +128,10 @@ final class ClusterFaultInjector {
         GroupRecord group = controller.state().group(Incarnation.GROUP);
         return group != null
                 && nodes.stream()
-                        .anyMatch(
-                                other ->
-                                        other != node
-                                                && group.hasAllCommitted(other.id())
-                                                && other.hasDiskOf(group));
+                        .anyMatch(other ->
+                                other != node
+                                        && group.hasAllCommitted(other.id())
+                                        && other.hasDiskOf(group));
     }
 
     /**

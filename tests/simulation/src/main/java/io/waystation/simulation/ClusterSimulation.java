@@ -353,13 +353,12 @@ public final class ClusterSimulation implements ClusterFaultInjector.NodeControl
     private void repairAll() {
         network.heal();
         controller.voters().forEach(faultInjector::startVoter);
-        nodes.forEach(
-                node -> {
-                    if (node.isUp() && node.incarnation().isStopping()) {
-                        crash(node, false);
-                    }
-                    start(node);
-                });
+        nodes.forEach(node -> {
+            if (node.isUp() && node.incarnation().isStopping()) {
+                crash(node, false);
+            }
+            start(node);
+        });
     }
 
     private void quiesceAndCheck() {

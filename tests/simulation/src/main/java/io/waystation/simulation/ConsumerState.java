@@ -91,32 +91,28 @@ final class ConsumerState {
                         .filter(each -> each.getValue().getLast() >= 0)
                         .map(Map.Entry::getKey)
                         .toList();
-        offsets.forEach(
-                (key, requested) -> {
-                    if (requested.getLast() == -1
-                            && consumed.stream().anyMatch(key::hasSameGroupAndTopic)) {
-                        requested.add(QUEUE_START);
-                    }
-                });
+        offsets.forEach((key, requested) -> {
+            if (requested.getLast() == -1
+                    && consumed.stream().anyMatch(key::hasSameGroupAndTopic)) {
+                requested.add(QUEUE_START);
+            }
+        });
     }
 
     private Runnable checkOffsets(GroupEngine engine, Map<Key, Integer> requested) {
         return () ->
-                requested.forEach(
-                        (key, since) -> {
-                            long seen = engine.view().offset(key.group(), key.queue());
-                            boolean mayBeAtStart =
-                                    Objects.requireNonNull(offsets.get(key))
-                                                    .lastIndexOf(QUEUE_START)
-                                            >= since;
-                            // If the consumer offset may have been set to the start of the queue,
-                            // accept any value up to the queue's current minimum offset. Retention
-                            // may have raised that minimum in the meantime.
-                            if (!mayBeAtStart
-                                    || seen > engine.view().queue(key.queue()).minOffset()) {
-                                checkRequested(offsets, key, since, seen);
-                            }
-                        });
+                requested.forEach((key, since) -> {
+                    long seen = engine.view().offset(key.group(), key.queue());
+                    boolean mayBeAtStart =
+                            Objects.requireNonNull(offsets.get(key)).lastIndexOf(QUEUE_START)
+                                    >= since;
+                    // If the consumer offset may have been set to the start of the queue,
+                    // accept any value up to the queue's current minimum offset. Retention
+                    // may have raised that minimum in the meantime.
+                    if (!mayBeAtStart || seen > engine.view().queue(key.queue()).minOffset()) {
+                        checkRequested(offsets, key, since, seen);
+                    }
+                });
     }
 
     void lock(GroupEngine engine, String group, String client, long[] queues) {

@@ -105,15 +105,14 @@ final class LossCheck {
             kept++;
         }
         Set<Long> lost = new HashSet<>();
-        acknowledged.forEach(
-                (number, term) -> {
-                    // Count only messages that were committed, or that the most recent master
-                    // acknowledged. Uncommitted messages of earlier masters were already kept or
-                    // lost in earlier elections.
-                    if (oracle.isStored(number) || term.equals(termBeforeElection)) {
-                        lost.add(number);
-                    }
-                });
+        acknowledged.forEach((number, term) -> {
+            // Count only messages that were committed, or that the most recent master
+            // acknowledged. Uncommitted messages of earlier masters were already kept or
+            // lost in earlier elections.
+            if (oracle.isStored(number) || term.equals(termBeforeElection)) {
+                lost.add(number);
+            }
+        });
         oracle.discardAfter(kept);
         elections.add(
                 new Election(
@@ -179,13 +178,12 @@ final class LossCheck {
                     "%s messages are lost, and the operator was told %s",
                     election.lost.size(),
                     election.lostMax);
-            election.lost.forEach(
-                    number ->
-                            Violation.unless(
-                                    quarantined.contains(number),
-                                    Rule.ACKNOWLEDGED_IS_KEPT,
-                                    "message %s was given up and is nowhere",
-                                    number));
+            election.lost.forEach(number ->
+                    Violation.unless(
+                            quarantined.contains(number),
+                            Rule.ACKNOWLEDGED_IS_KEPT,
+                            "message %s was given up and is nowhere",
+                            number));
         }
     }
 }

@@ -94,7 +94,7 @@ final class Operators {
         }
         String author = "operator " + ++lastOperator;
         ConfigurationDocument document = node.configuration();
-        var unused =
+        var _ =
                 document.read()
                         .thenCompose(now -> change(document, author, now))
                         .whenComplete((outcome, failure) -> checkResponse(author, outcome));

@@ -268,28 +268,27 @@ final class Oracle {
      * queue's minimum offset.
      */
     void checkQueues(GroupStore store) {
-        queues.forEach(
-                (number, messages) -> {
-                    QueueIndex queue = store.queue(number);
-                    List<CommittedMessage> seen = new ArrayList<>();
-                    queue.read(
-                            0,
-                            ALL,
-                            tags -> true,
-                            (offset, message) -> seen.add(checkRead(offset, message)));
-                    long first = queue.minOffset();
-                    Violation.unless(
-                            queue.nextOffset() == nextOffset(number)
-                                    && seen.equals(
-                                            messages.stream()
-                                                    .filter(message -> message.offset() >= first)
-                                                    .toList()),
-                            Rule.STATE_IS_REPLAY,
-                            "queue %x shows %s messages from %s on, committed are %s",
-                            number,
-                            seen.size(),
-                            first,
-                            messages.size());
-                });
+        queues.forEach((number, messages) -> {
+            QueueIndex queue = store.queue(number);
+            List<CommittedMessage> seen = new ArrayList<>();
+            queue.read(
+                    0,
+                    ALL,
+                    tags -> true,
+                    (offset, message) -> seen.add(checkRead(offset, message)));
+            long first = queue.minOffset();
+            Violation.unless(
+                    queue.nextOffset() == nextOffset(number)
+                            && seen.equals(
+                                    messages.stream()
+                                            .filter(message -> message.offset() >= first)
+                                            .toList()),
+                    Rule.STATE_IS_REPLAY,
+                    "queue %x shows %s messages from %s on, committed are %s",
+                    number,
+                    seen.size(),
+                    first,
+                    messages.size());
+        });
     }
 }

@@ -124,14 +124,12 @@ final class PendingMessageModel {
             }
         }
         enqueued.keySet()
-                .forEach(
-                        number ->
-                                Violation.unless(
-                                        ended.contains(number)
-                                                || !positionByNumber.containsKey(number),
-                                        Rule.WAITS_UNSEEN,
-                                        "message %s is enqueued while still pending",
-                                        number));
+                .forEach(number ->
+                        Violation.unless(
+                                ended.contains(number) || !positionByNumber.containsKey(number),
+                                Rule.WAITS_UNSEEN,
+                                "message %s is enqueued while still pending",
+                                number));
     }
 
     private void topic(ByteBuffer body) {

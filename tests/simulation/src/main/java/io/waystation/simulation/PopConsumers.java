@@ -16,9 +16,7 @@ import io.waystation.wire.message.StoredMessage;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
@@ -48,9 +46,9 @@ final class PopConsumers {
      * The acknowledgements in flight. Each is wrapped in an array so that duplicate requests remain
      * distinct.
      */
-    private final Set<Popped[]> settling = new LinkedHashSet<>();
+    private final List<Popped[]> settling = new ArrayList<>();
 
-    private final Set<Popped[]> changing = new LinkedHashSet<>();
+    private final List<Popped[]> changing = new ArrayList<>();
 
     /** The number of deliveries whose invisible time expired. */
     private int expirations;
@@ -107,10 +105,8 @@ final class PopConsumers {
                 replies,
                 incarnation::read,
                 popped -> {
-                    popped.forEach(
-                            each ->
-                                    ledger.delivered(
-                                            each.receipt(), each.number(), each.invisibleMs()));
+                    popped.forEach(each ->
+                            ledger.delivered(each.receipt(), each.number(), each.invisibleMs()));
                     to.accept(popped);
                 });
     }
@@ -324,11 +320,8 @@ final class PopConsumers {
                                             request,
                                             popped -> {
                                                 received[0] += popped.size();
-                                                popped.forEach(
-                                                        each ->
-                                                                acknowledge(
-                                                                        incarnation.engine(),
-                                                                        each));
+                                                popped.forEach(each ->
+                                                        acknowledge(incarnation.engine(), each));
                                             }));
                 }
             }

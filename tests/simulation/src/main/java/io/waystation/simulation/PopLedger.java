@@ -151,17 +151,16 @@ final class PopLedger {
      */
     void onNewMaster() {
         discardUnlogged();
-        deliveries.replaceAll(
-                (message, held) -> {
-                    long elapsedMs = clock.wallMs() - held.receipt.popTimeMs();
-                    long leftMs = Math.clamp(held.invisibleMs - elapsedMs, 0, held.invisibleMs);
-                    long untilNs = clock.monotonicNs() + leftMs * NS_PER_MS;
-                    return new Delivery(
-                            held.receipt,
-                            held.deliveredNs,
-                            Math.min(untilNs, held.untilNs),
-                            held.invisibleMs);
-                });
+        deliveries.replaceAll((message, held) -> {
+            long elapsedMs = clock.wallMs() - held.receipt.popTimeMs();
+            long leftMs = Math.clamp(held.invisibleMs - elapsedMs, 0, held.invisibleMs);
+            long untilNs = clock.monotonicNs() + leftMs * NS_PER_MS;
+            return new Delivery(
+                    held.receipt,
+                    held.deliveredNs,
+                    Math.min(untilNs, held.untilNs),
+                    held.invisibleMs);
+        });
     }
 
     /**

@@ -15,6 +15,7 @@ import java.util.function.Consumer;
  * Tracks all submitted commands and checks that each gets exactly one reply, unless its node
  * crashes.
  */
+@SuppressWarnings("ReferenceEquality") // identity is meant
 final class ReplyTracker {
     private final Set<PendingReply> open = new LinkedHashSet<>();
     private final Map<Refusal.Reason, Integer> refusals = new EnumMap<>(Refusal.Reason.class);

@@ -69,10 +69,9 @@ final class Rollbacks {
         GroupRecord group = controller.state().group(Incarnation.GROUP);
         return group != null
                 && nodes.stream()
-                        .anyMatch(
-                                other ->
-                                        other != node
-                                                && group.hasAllCommitted(other.id())
-                                                && other.hasDiskOf(group));
+                        .anyMatch(other ->
+                                other != node
+                                        && group.hasAllCommitted(other.id())
+                                        && other.hasDiskOf(group));
     }
 }

@@ -32,11 +32,9 @@ final class TwoZones {
      */
     static ReplaceConfiguration configuration() {
         Map<String, String> values = new TreeMap<>();
-        ZONES.forEach(
-                (node, zone) ->
-                        values.put(
-                                Configuration.key(Incarnation.GROUP, ZonePolicy.ZONE_PREFIX + node),
-                                zone));
+        ZONES.forEach((node, zone) ->
+                values.put(
+                        Configuration.key(Incarnation.GROUP, ZonePolicy.ZONE_PREFIX + node), zone));
         values.put(Configuration.key(Incarnation.GROUP, ZonePolicy.MIN_ZONES), "2");
         return new ReplaceConfiguration(-1, "installer", 0, 0, Revision.NONE, values);
     }

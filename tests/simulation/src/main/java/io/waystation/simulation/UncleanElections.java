@@ -70,7 +70,7 @@ final class UncleanElections {
      */
     void electIfNeeded(ClusterNode operatorNode) {
         if (operatorNode.isUp()) {
-            var unused =
+            var _ =
                     operatorNode
                             .admin()
                             .quorumView()
@@ -97,24 +97,18 @@ final class UncleanElections {
             GroupRecord group,
             ReplicaView candidate) {
         nodes.stream()
-                .filter(
-                        node ->
-                                node.id().equals(candidate.node())
-                                        && node.isUp()
-                                        && operatorNode.isUp())
-                .forEach(
-                        node -> {
-                            long committed = node.store().status().appliedPosition();
-                            losses.recordEstimate(
-                                    group.version(),
-                                    node.id(),
-                                    LossEstimate.of(
-                                            group, view.lastReports(), candidate, committed));
-                            var unused =
-                                    operatorNode
-                                            .admin()
-                                            .electUnclean(
-                                                    Incarnation.GROUP, group.version(), node.id());
-                        });
+                .filter(node ->
+                        node.id().equals(candidate.node()) && node.isUp() && operatorNode.isUp())
+                .forEach(node -> {
+                    long committed = node.store().status().appliedPosition();
+                    losses.recordEstimate(
+                            group.version(),
+                            node.id(),
+                            LossEstimate.of(group, view.lastReports(), candidate, committed));
+                    var _ =
+                            operatorNode
+                                    .admin()
+                                    .electUnclean(Incarnation.GROUP, group.version(), node.id());
+                });
     }
 }

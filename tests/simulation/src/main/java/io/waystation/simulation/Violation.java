@@ -1,5 +1,7 @@
 package io.waystation.simulation;
 
+import org.jspecify.annotations.Nullable;
+
 /** Thrown when a checker detects a broken invariant. */
 public final class Violation extends RuntimeException {
     private static final long serialVersionUID = 1;
@@ -83,7 +85,7 @@ public final class Violation extends RuntimeException {
         return rule;
     }
 
-    static void unless(boolean holds, Rule rule, String format, Object... arguments) {
+    static void unless(boolean holds, Rule rule, String format, @Nullable Object... arguments) {
         if (!holds) {
             throw new Violation(rule, String.format(format, arguments));
         }

@@ -294,38 +294,35 @@ class ClusterPlantedFaultTest {
     void detectsTruncationOfCommittedFrames() {
         assertDetects(
                 Set.of(Rule.CUT_IS_UNCOMMITTED),
-                replicas(
-                        (real, context) ->
-                                new ProxyReplica(real, context) {
-                                    @Override
-                                    public void receive(NodeId from, ByteBuffer message) {
-                                        long index =
-                                                message.get(KIND_AT) == PROBE
-                                                        ? message.getLong(BODY_AT)
-                                                        : 0;
-                                        if (index > EXTRA_TRUNCATED_FRAMES) {
-                                            message.putLong(
-                                                    BODY_AT, index - EXTRA_TRUNCATED_FRAMES);
-                                        }
-                                        super.receive(from, message);
-                                    }
-                                }));
+                replicas((real, context) ->
+                        new ProxyReplica(real, context) {
+                            @Override
+                            public void receive(NodeId from, ByteBuffer message) {
+                                long index =
+                                        message.get(KIND_AT) == PROBE
+                                                ? message.getLong(BODY_AT)
+                                                : 0;
+                                if (index > EXTRA_TRUNCATED_FRAMES) {
+                                    message.putLong(BODY_AT, index - EXTRA_TRUNCATED_FRAMES);
+                                }
+                                super.receive(from, message);
+                            }
+                        }));
     }
 
     @Test
     void detectsJournalReplayedAsCommitted() {
         assertDetects(
                 Set.of(Rule.ONE_MASTER_PER_TERM),
-                replicas(
-                        (real, context) ->
-                                new ProxyReplica(real, context) {
-                                    @Override
-                                    public void start() {
-                                        long last = context.log().bounds().lastIndex();
-                                        context.listener().onCommitted(last);
-                                        super.start();
-                                    }
-                                }));
+                replicas((real, context) ->
+                        new ProxyReplica(real, context) {
+                            @Override
+                            public void start() {
+                                long last = context.log().bounds().lastIndex();
+                                context.listener().onCommitted(last);
+                                super.start();
+                            }
+                        }));
     }
 
     private static GroupDecision with(GroupDecision decision, long version, Set<NodeId> inSync) {
@@ -370,17 +367,14 @@ class ClusterPlantedFaultTest {
      */
     private static ClusterFaults alteringDecisions(
             BiFunction<GroupDecision, ReplicaContext, GroupDecision> change) {
-        return proxyingMastership(
-                (real, context) ->
-                        new ProxyMastership(real) {
-                            @Override
-                            public void join(LogEnd end, Consumer<GroupDecision> decisions) {
-                                super.join(
-                                        end,
-                                        decision ->
-                                                decisions.accept(change.apply(decision, context)));
-                            }
-                        });
+        return proxyingMastership((real, context) ->
+                new ProxyMastership(real) {
+                    @Override
+                    public void join(LogEnd end, Consumer<GroupDecision> decisions) {
+                        super.join(
+                                end, decision -> decisions.accept(change.apply(decision, context)));
+                    }
+                });
     }
 
     private static ClusterFaults proxyingMastership(
@@ -422,7 +416,7 @@ class ClusterPlantedFaultTest {
         Map<Long, Rule> found = new TreeMap<>();
         for (long seed = 1; seed <= SEEDS_MAX; seed++) {
             try {
-                var unused = simulation.apply(seed, faults).run();
+                var _ = simulation.apply(seed, faults).run();
             } catch (Violation violation) {
                 if (rules.contains(violation.rule())) {
                     return;

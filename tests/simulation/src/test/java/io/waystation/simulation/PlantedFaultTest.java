@@ -85,14 +85,13 @@ class PlantedFaultTest {
     void detectsUncommittedReads() {
         assertDetects(
                 Rule.READ_IS_COMMITTED,
-                store(
-                        real ->
-                                new ProxyStore(real) {
-                                    @Override
-                                    public QueueIndex queue(long queue) {
-                                        return new LeakyQueue(real, queue);
-                                    }
-                                }));
+                store(real ->
+                        new ProxyStore(real) {
+                            @Override
+                            public QueueIndex queue(long queue) {
+                                return new LeakyQueue(real, queue);
+                            }
+                        }));
     }
 
     @Test
@@ -179,16 +178,15 @@ class PlantedFaultTest {
     void detectsUncommittedTailAppliedAtStart() {
         assertDetects(
                 Rule.APPLIED_IS_COMMITTED,
-                strategy(
-                        (real, context) ->
-                                new ProxyReplica(real, context) {
-                                    @Override
-                                    public void start() {
-                                        long last = context.log().bounds().lastIndex();
-                                        context.listener().onCommitted(last);
-                                        super.start();
-                                    }
-                                }));
+                strategy((real, context) ->
+                        new ProxyReplica(real, context) {
+                            @Override
+                            public void start() {
+                                long last = context.log().bounds().lastIndex();
+                                context.listener().onCommitted(last);
+                                super.start();
+                            }
+                        }));
     }
 
     @Test
@@ -206,10 +204,9 @@ class PlantedFaultTest {
                                                 context,
                                                 record ->
                                                         new RecordEdit(record)
-                                                                .offsets(
-                                                                        queue ->
-                                                                                store.queue(queue)
-                                                                                        .nextOffset())
+                                                                .offsets(queue ->
+                                                                        store.queue(queue)
+                                                                                .nextOffset())
                                                                 .finish()));
                     }
                 });
@@ -219,18 +216,14 @@ class PlantedFaultTest {
     void detectsDecreasingStoreTimes() {
         assertDetects(
                 Rule.TIME_GOES_ON,
-                strategy(
-                        (real, context) ->
-                                editing(
-                                        real,
-                                        context,
-                                        record ->
-                                                new RecordEdit(record)
-                                                        .storeTime(
-                                                                context.environment()
-                                                                        .clock()
-                                                                        .wallMs())
-                                                        .finish())));
+                strategy((real, context) ->
+                        editing(
+                                real,
+                                context,
+                                record ->
+                                        new RecordEdit(record)
+                                                .storeTime(context.environment().clock().wallMs())
+                                                .finish())));
     }
 
     @Test
@@ -238,31 +231,25 @@ class PlantedFaultTest {
         AtomicInteger changes = new AtomicInteger();
         assertDetects(
                 Rule.STATE_IS_REPLAY,
-                store(
-                        real ->
-                                new ProxyStore(real) {
-                                    @Override
-                                    public void apply(
-                                            long index,
-                                            @Nullable BatchRecord record,
-                                            StateChanges all) {
-                                        StateChanges some = new StateChanges();
-                                        all.forEach(
-                                                (key, value) -> {
-                                                    if (changes.incrementAndGet()
-                                                                    % CHANGE_LOST_ONE_IN
-                                                            == 0) {
-                                                        return;
-                                                    }
-                                                    if (value == null) {
-                                                        some.delete(key);
-                                                    } else {
-                                                        some.put(key, value);
-                                                    }
-                                                });
-                                        real.apply(index, record, some);
+                store(real ->
+                        new ProxyStore(real) {
+                            @Override
+                            public void apply(
+                                    long index, @Nullable BatchRecord record, StateChanges all) {
+                                StateChanges some = new StateChanges();
+                                all.forEach((key, value) -> {
+                                    if (changes.incrementAndGet() % CHANGE_LOST_ONE_IN == 0) {
+                                        return;
                                     }
-                                }));
+                                    if (value == null) {
+                                        some.delete(key);
+                                    } else {
+                                        some.put(key, value);
+                                    }
+                                });
+                                real.apply(index, record, some);
+                            }
+                        }));
     }
 
     @Test
@@ -314,14 +301,13 @@ class PlantedFaultTest {
             @Override
             public void apply(long index, @Nullable BatchRecord record, StateChanges all) {
                 StateChanges some = new StateChanges();
-                all.forEach(
-                        (key, value) -> {
-                            if (value != null) {
-                                some.put(key, value);
-                            } else if (key[0] != keyPrefix) {
-                                some.delete(key);
-                            }
-                        });
+                all.forEach((key, value) -> {
+                    if (value != null) {
+                        some.put(key, value);
+                    } else if (key[0] != keyPrefix) {
+                        some.delete(key);
+                    }
+                });
                 real.apply(index, record, some);
             }
         };
@@ -331,14 +317,13 @@ class PlantedFaultTest {
     void detectsVisibleHalfMessages() {
         assertDetects(
                 Rule.WAITS_UNSEEN,
-                store(
-                        real ->
-                                new ProxyStore(real) {
-                                    @Override
-                                    public MessageFinder finder() {
-                                        return new LeakyFinder(real.finder());
-                                    }
-                                }));
+                store(real ->
+                        new ProxyStore(real) {
+                            @Override
+                            public MessageFinder finder() {
+                                return new LeakyFinder(real.finder());
+                            }
+                        }));
     }
 
     private static GroupStore withState(GroupStore real, StateTable table) {
@@ -403,18 +388,17 @@ class PlantedFaultTest {
         AtomicInteger proposals = new AtomicInteger();
         assertDetects(
                 Rule.REFUSED_IS_NOT_STORED,
-                strategy(
-                        (real, context) ->
-                                new ProxyReplica(real, context) {
-                                    @Override
-                                    public void propose(Term term, BatchRecord record) {
-                                        super.propose(term, record);
-                                        if (proposals.incrementAndGet() % REFUSED_ONE_IN == 0) {
-                                            throw new WaystationException(
-                                                    Category.RETRY, "Refused although appended");
-                                        }
-                                    }
-                                }));
+                strategy((real, context) ->
+                        new ProxyReplica(real, context) {
+                            @Override
+                            public void propose(Term term, BatchRecord record) {
+                                super.propose(term, record);
+                                if (proposals.incrementAndGet() % REFUSED_ONE_IN == 0) {
+                                    throw new WaystationException(
+                                            Category.RETRY, "Refused although appended");
+                                }
+                            }
+                        }));
     }
 
     @Test

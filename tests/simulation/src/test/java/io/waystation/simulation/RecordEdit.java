@@ -29,9 +29,8 @@ final class RecordEdit {
 
     RecordEdit moveTo(long position) {
         bytes.putLong(POSITION_AT, position);
-        forEachMessage(
-                (entryAt, messageAt) ->
-                        bytes.putLong(messageAt + STORED_POSITION_AT, position + entryAt));
+        forEachMessage((entryAt, messageAt) ->
+                bytes.putLong(messageAt + STORED_POSITION_AT, position + entryAt));
         return this;
     }
 
@@ -49,15 +48,14 @@ final class RecordEdit {
      */
     RecordEdit offsets(LongUnaryOperator first) {
         Map<Long, Long> next = new HashMap<>();
-        forEachMessage(
-                (entryAt, messageAt) -> {
-                    int bodyAt = entryAt + BatchRecord.ENTRY_HEADER_LENGTH;
-                    long queue = bytes.getLong(bodyAt);
-                    long offset = next.computeIfAbsent(queue, first::applyAsLong);
-                    next.put(queue, offset + 1);
-                    bytes.putLong(bodyAt + Long.BYTES, offset);
-                    bytes.putLong(messageAt + STORED_OFFSET_AT, offset);
-                });
+        forEachMessage((entryAt, messageAt) -> {
+            int bodyAt = entryAt + BatchRecord.ENTRY_HEADER_LENGTH;
+            long queue = bytes.getLong(bodyAt);
+            long offset = next.computeIfAbsent(queue, first::applyAsLong);
+            next.put(queue, offset + 1);
+            bytes.putLong(bodyAt + Long.BYTES, offset);
+            bytes.putLong(messageAt + STORED_OFFSET_AT, offset);
+        });
         return this;
     }
 

@@ -151,11 +151,10 @@ public abstract class ClientTest {
     protected final void awaitConsumed(RocketClient client, PushConsumer consumer) {
         Admin admin = client.admin();
         await().ignoreExceptions()
-                .until(
-                        () -> {
-                            consumer.commit();
-                            return admin.lag(group, topic) == 0;
-                        });
+                .until(() -> {
+                    consumer.commit();
+                    return admin.lag(group, topic) == 0;
+                });
     }
 
     /**

@@ -58,11 +58,10 @@ public final class MonitoringServlet extends HttpServlet {
     private Optional<String> notReadyReason(HttpServletRequest request) {
         return monitoring
                 .notReadyReason()
-                .or(
-                        () ->
-                                "rollingUpdate".equals(request.getQueryString())
-                                        ? monitoring.updateObstacle()
-                                        : Optional.empty());
+                .or(() ->
+                        "rollingUpdate".equals(request.getQueryString())
+                                ? monitoring.updateObstacle()
+                                : Optional.empty());
     }
 
     private static void health(HttpServletResponse response, @Nullable String problem)

@@ -23,10 +23,10 @@ final class AlarmIndicator extends Anchor {
                     try {
                         List<ClusterAlarm> active = alarms.summary();
                         boolean isClear = alarms.isClear();
-                        Future<?> unused = ui.access(() -> show(active, isClear));
+                        Future<?> _ = ui.access(() -> show(active, isClear));
                     } catch (ManagementException sessionEnded) {
                         // Every page has this badge, so one that does not refresh is left too.
-                        Future<?> unused = ui.access(CurrentUser::leaveEndedSession);
+                        Future<?> _ = ui.access(CurrentUser::leaveEndedSession);
                     }
                 });
     }

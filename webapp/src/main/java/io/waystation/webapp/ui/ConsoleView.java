@@ -216,14 +216,13 @@ public abstract class ConsoleView extends VerticalLayout
     public final void inBackground(Runnable work, Runnable then, Consumer<String> onError) {
         UI ui = UI.getCurrent();
         Consumer<ManagementException> handler = e -> onError.accept(ErrorMessages.text(this, e));
-        Thread unused =
+        Thread _ =
                 Thread.ofVirtual()
                         .name("console-action")
-                        .start(
-                                () -> {
-                                    Runnable outcome = outcome(work, then);
-                                    ui.accessLater(() -> attempt(outcome, handler), () -> {}).run();
-                                });
+                        .start(() -> {
+                            Runnable outcome = outcome(work, then);
+                            ui.accessLater(() -> attempt(outcome, handler), () -> {}).run();
+                        });
     }
 
     private static Runnable outcome(Runnable work, Runnable then) {

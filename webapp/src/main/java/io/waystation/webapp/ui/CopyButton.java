@@ -53,6 +53,6 @@ public final class CopyButton extends Button {
     @Override
     protected void onAttach(AttachEvent event) {
         super.onAttach(event);
-        var unused = getElement().executeJs(SCRIPT, source.getElement());
+        var _ = getElement().executeJs(SCRIPT, source.getElement());
     }
 }

@@ -172,10 +172,9 @@ public final class CurrentUser {
                 management(((VaadinServletService) event.getService()).getServlet());
         Stream.of(cookies)
                 .filter(cookie -> cookie.getName().startsWith(RESUME_COOKIE))
-                .map(
-                        cookie ->
-                                management.resumeSession(
-                                        cookie.getValue(), event.getRequest().getRemoteAddr()))
+                .map(cookie ->
+                        management.resumeSession(
+                                cookie.getValue(), event.getRequest().getRemoteAddr()))
                 .flatMap(Optional::stream)
                 .findFirst()
                 .ifPresent(operator -> store(event.getSession(), operator));

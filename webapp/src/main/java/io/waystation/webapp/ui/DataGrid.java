@@ -160,13 +160,9 @@ public class DataGrid<T> extends Grid<T> {
 
     private boolean matches(T row) {
         return words.stream()
-                .allMatch(
-                        word ->
-                                searched.stream()
-                                        .map(column -> String.valueOf(column.apply(row)))
-                                        .anyMatch(
-                                                text ->
-                                                        text.toLowerCase(Locale.ROOT)
-                                                                .contains(word)));
+                .allMatch(word ->
+                        searched.stream()
+                                .map(column -> String.valueOf(column.apply(row)))
+                                .anyMatch(text -> text.toLowerCase(Locale.ROOT).contains(word)));
     }
 }

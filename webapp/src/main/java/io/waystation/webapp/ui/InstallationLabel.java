@@ -20,7 +20,7 @@ public final class InstallationLabel extends Span {
         Ticker.whileAttached(
                 this,
                 (ui, _) -> {
-                    Future<?> unused = ui.access(show::run);
+                    Future<?> _ = ui.access(show::run);
                 });
     }
 

@@ -59,9 +59,9 @@ public abstract class LiveView<T> extends ConsoleView {
     private void tick(UI ui, Operator operator) {
         try {
             T data = fetch(operator);
-            Future<?> unused = ui.access(() -> showCurrent(data));
+            Future<?> _ = ui.access(() -> showCurrent(data));
         } catch (ManagementException e) {
-            Future<?> unused = ui.access(() -> showFailure(e));
+            Future<?> _ = ui.access(() -> showFailure(e));
         }
     }
 

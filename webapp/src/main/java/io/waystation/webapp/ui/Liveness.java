@@ -56,7 +56,7 @@ public final class Liveness extends Component {
                 this,
                 (ui, operator) -> {
                     List<Consoles.Console> others = consoles.others();
-                    Future<?> unused = ui.access(() -> send(others));
+                    Future<?> _ = ui.access(() -> send(others));
                 });
     }
 

@@ -91,11 +91,10 @@ public final class MainLayout extends AppLayout implements BeforeEnterObserver {
         select.setItemLabelGenerator(language -> language.getDisplayLanguage(language));
         select.setValue(Texts.closest(getLocale()));
         select.setAriaLabel(getTranslation("layout.language"));
-        select.addValueChangeListener(
-                event -> {
-                    VaadinSession.getCurrent().setLocale(event.getValue());
-                    UI.getCurrent().getPage().reload();
-                });
+        select.addValueChangeListener(event -> {
+            VaadinSession.getCurrent().setLocale(event.getValue());
+            UI.getCurrent().getPage().reload();
+        });
         return select;
     }
 
@@ -104,16 +103,14 @@ public final class MainLayout extends AppLayout implements BeforeEnterObserver {
         button.setAriaLabel(getTranslation("layout.colours"));
         button.setId("colours");
         button.addThemeVariants(ButtonVariant.LUMO_TERTIARY);
-        button.addClickListener(
-                event -> {
-                    boolean isDark =
-                            VaadinSession.getCurrent().getAttribute(ColorScheme.Value.class)
-                                    == ColorScheme.Value.DARK;
-                    ColorScheme.Value next =
-                            isDark ? ColorScheme.Value.LIGHT : ColorScheme.Value.DARK;
-                    VaadinSession.getCurrent().setAttribute(ColorScheme.Value.class, next);
-                    UI.getCurrent().getPage().setColorScheme(next);
-                });
+        button.addClickListener(event -> {
+            boolean isDark =
+                    VaadinSession.getCurrent().getAttribute(ColorScheme.Value.class)
+                            == ColorScheme.Value.DARK;
+            ColorScheme.Value next = isDark ? ColorScheme.Value.LIGHT : ColorScheme.Value.DARK;
+            VaadinSession.getCurrent().setAttribute(ColorScheme.Value.class, next);
+            UI.getCurrent().getPage().setColorScheme(next);
+        });
         return button;
     }
 

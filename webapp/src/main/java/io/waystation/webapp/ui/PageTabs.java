@@ -19,13 +19,12 @@ final class PageTabs extends Nav {
         removeAll();
         Menu.current()
                 .entryOf(open)
-                .ifPresent(
-                        entry -> {
-                            List<Menu.Page> tabs = entry.tabs(operator);
-                            if (tabs.size() > 1) {
-                                tabs.forEach(tab -> add(link(tab, tab.equals(entry.tabOf(open)))));
-                            }
-                        });
+                .ifPresent(entry -> {
+                    List<Menu.Page> tabs = entry.tabs(operator);
+                    if (tabs.size() > 1) {
+                        tabs.forEach(tab -> add(link(tab, tab.equals(entry.tabOf(open)))));
+                    }
+                });
     }
 
     private Anchor link(Menu.Page tab, boolean isSelected) {

@@ -40,11 +40,10 @@ public final class PlanForm {
         public static Plan of(ConsoleView view, TopologyPlan plan) {
             return new Plan(
                     plan.steps().stream()
-                            .map(
-                                    step ->
-                                            view.getTranslation(
-                                                    "topology.step." + step.kind(),
-                                                    step.arguments().toArray()))
+                            .map(step ->
+                                    view.getTranslation(
+                                            "topology.step." + step.kind(),
+                                            step.arguments().toArray()))
                             .toList(),
                     plan.obstacles());
         }

@@ -50,7 +50,7 @@ public final class RestartScreen {
     /** Reloads the current page once this node has restarted, without blocking it until then. */
     public static void reloadAfterRestart() {
         UI ui = UI.getCurrent();
-        var unused = ui.getPage().executeJs(WAIT_SCRIPT, ui.getUIId(), "");
+        var _ = ui.getPage().executeJs(WAIT_SCRIPT, ui.getUIId(), "");
     }
 
     /**
@@ -87,11 +87,10 @@ public final class RestartScreen {
         dialog.open();
         ui.getPage()
                 .executeJs(WAIT_SCRIPT, ui.getUIId(), path)
-                .then(
-                        waits -> {
-                            if (!restart.getAsBoolean()) {
-                                dialog.close();
-                            }
-                        });
+                .then(waits -> {
+                    if (!restart.getAsBoolean()) {
+                        dialog.close();
+                    }
+                });
     }
 }

@@ -88,9 +88,8 @@ public final class RowActions<T> {
                     "run" + entry.index,
                     row ->
                             rows.find(rows.getId(row).toString())
-                                    .ifPresent(
-                                            latest ->
-                                                    view.attempt(() -> entry.work.accept(latest))));
+                                    .ifPresent(latest ->
+                                            view.attempt(() -> entry.work.accept(latest))));
         }
         Grid.Column<T> column =
                 grid.addColumn(renderer)

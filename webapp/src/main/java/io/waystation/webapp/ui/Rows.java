@@ -43,12 +43,11 @@ public final class Rows<T> extends ListDataProvider<T> {
 
     /** Calls the listener after all rows were refreshed, but not after a single one was. */
     void whenReplaced(Runnable listener) {
-        addDataProviderListener(
-                event -> {
-                    if (!(event instanceof DataChangeEvent.DataRefreshEvent<?>)) {
-                        listener.run();
-                    }
-                });
+        addDataProviderListener(event -> {
+            if (!(event instanceof DataChangeEvent.DataRefreshEvent<?>)) {
+                listener.run();
+            }
+        });
     }
 
     /** Returns the latest data of the row with the given name. */

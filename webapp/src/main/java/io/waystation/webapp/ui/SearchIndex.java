@@ -99,13 +99,11 @@ final class SearchIndex {
                 "search.jms",
                 () ->
                         operator.feature(JmsManagement.class).destinations().stream()
-                                .map(
-                                        each ->
-                                                new Item(
-                                                        each.name(),
-                                                        "",
-                                                        Links.jmsDestination(
-                                                                each.kind(), each.name()))));
+                                .map(each ->
+                                        new Item(
+                                                each.name(),
+                                                "",
+                                                Links.jmsDestination(each.kind(), each.name()))));
         add(
                 "nodes.node",
                 () -> named(operator.feature(NodeSettings.class).nodes().stream(), Links::node));
@@ -127,13 +125,11 @@ final class SearchIndex {
                 "search.setting",
                 () ->
                         operator.feature(ClusterSettings.class).read().keySet().stream()
-                                .map(
-                                        each ->
-                                                setting(
-                                                        "setting." + each,
-                                                        each.name(),
-                                                        Links.filtered(
-                                                                Links.SETTINGS, each.name()))));
+                                .map(each ->
+                                        setting(
+                                                "setting." + each,
+                                                each.name(),
+                                                Links.filtered(Links.SETTINGS, each.name()))));
         add(
                 "search.nodeSetting",
                 () ->
@@ -181,16 +177,15 @@ final class SearchIndex {
 
     private Stream<Item> tabs(Menu.Entry entry, Operator operator) {
         return entry.tabs(operator).stream()
-                .map(
-                        tab ->
-                                new Item(
-                                        Stream.of(entry.titleKey(), tab.titleKey())
-                                                .distinct()
-                                                .map(this::text)
-                                                .collect(Collectors.joining(" › ")),
-                                        "",
-                                        "./" + tab.path(),
-                                        keywords(tab)));
+                .map(tab ->
+                        new Item(
+                                Stream.of(entry.titleKey(), tab.titleKey())
+                                        .distinct()
+                                        .map(this::text)
+                                        .collect(Collectors.joining(" › ")),
+                                "",
+                                "./" + tab.path(),
+                                keywords(tab)));
     }
 
     /** Returns the other words by which users look for a page; empty if it has none. */

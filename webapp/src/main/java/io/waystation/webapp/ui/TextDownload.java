@@ -16,13 +16,12 @@ public final class TextDownload {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         Anchor link =
                 new Anchor(
-                        DownloadHandler.fromInputStream(
-                                _ ->
-                                        new DownloadResponse(
-                                                new ByteArrayInputStream(bytes),
-                                                file,
-                                                "application/octet-stream",
-                                                bytes.length)),
+                        DownloadHandler.fromInputStream(_ ->
+                                new DownloadResponse(
+                                        new ByteArrayInputStream(bytes),
+                                        file,
+                                        "application/octet-stream",
+                                        bytes.length)),
                         file);
         link.setId(id);
         return link;

@@ -36,19 +36,17 @@ public final class Ticker {
 
     /** Runs a task periodically, without the session lock, while a component is attached. */
     public static void whileAttached(Component component, BiConsumer<UI, Operator> task) {
-        component.addAttachListener(
-                attached -> {
-                    Operator operator = CurrentUser.operatorOrNull();
-                    if (operator != null) {
-                        UI ui = attached.getUI();
-                        Future<?> scheduled = of(ui).schedule(() -> task.accept(ui, operator));
-                        component.addDetachListener(
-                                detached -> {
-                                    detached.unregisterListener();
-                                    scheduled.cancel(false);
-                                });
-                    }
+        component.addAttachListener(attached -> {
+            Operator operator = CurrentUser.operatorOrNull();
+            if (operator != null) {
+                UI ui = attached.getUI();
+                Future<?> scheduled = of(ui).schedule(() -> task.accept(ui, operator));
+                component.addDetachListener(detached -> {
+                    detached.unregisterListener();
+                    scheduled.cancel(false);
                 });
+            }
+        });
     }
 
     private static Ticker of(UI ui) {

@@ -59,12 +59,11 @@ final class TextsTest {
         Set<String> unfilled = new TreeSet<>();
         for (String bundle : Texts.BUNDLES) {
             arguments(bundle)
-                    .forEach(
-                            (key, arguments) -> {
-                                if (bare.contains(key) && !arguments.isEmpty()) {
-                                    unfilled.add(key);
-                                }
-                            });
+                    .forEach((key, arguments) -> {
+                        if (bare.contains(key) && !arguments.isEmpty()) {
+                            unfilled.add(key);
+                        }
+                    });
         }
         assertEquals(Set.of("liveness.age"), unfilled);
     }

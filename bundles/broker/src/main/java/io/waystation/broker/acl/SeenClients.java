@@ -60,13 +60,12 @@ public final class SeenClients {
      */
     public Map<String, String> describe() {
         Map<String, String> all = new TreeMap<>();
-        byId.forEach(
-                (id, seen) -> {
-                    all.put("client " + id, seen.description);
-                    if (!seen.refusalCodes.isEmpty()) {
-                        all.put("waystation.refusalCodes " + id, seen.refusalCodes);
-                    }
-                });
+        byId.forEach((id, seen) -> {
+            all.put("client " + id, seen.description);
+            if (!seen.refusalCodes.isEmpty()) {
+                all.put("waystation.refusalCodes " + id, seen.refusalCodes);
+            }
+        });
         return all;
     }
 }

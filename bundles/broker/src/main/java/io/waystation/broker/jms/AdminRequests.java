@@ -115,11 +115,10 @@ final class AdminRequests {
             case LIST_CONSUMERS ->
                     clients.consumersOf(destination(request), store.clock().wallMs());
             case SEND_MESSAGE ->
-                    done(
-                            () ->
-                                    clients.sendAsOperator(
-                                            target(request.get(JmsField.DESTINATION)),
-                                            JmsFields.decode(request.get(JmsField.MESSAGE))));
+                    done(() ->
+                            clients.sendAsOperator(
+                                    target(request.get(JmsField.DESTINATION)),
+                                    JmsFields.decode(request.get(JmsField.MESSAGE))));
             case LIST_TRANSACTIONS ->
                     new JmsFields()
                             .with(

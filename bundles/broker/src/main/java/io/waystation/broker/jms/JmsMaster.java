@@ -188,11 +188,10 @@ final class JmsMaster {
                 || operation == JmsOperation.MANAGE
                 || operation == JmsOperation.XA_RECOVER) {
             waitingReads++;
-            rows.afterCommit(
-                    () -> {
-                        waitingReads--;
-                        wakeUp.run();
-                    });
+            rows.afterCommit(() -> {
+                waitingReads--;
+                wakeUp.run();
+            });
         }
     }
 
@@ -252,11 +251,10 @@ final class JmsMaster {
     }
 
     private void respond(Call call, Runnable completion) {
-        rows.afterCommit(
-                () -> {
-                    unanswered.remove(call);
-                    completion.run();
-                });
+        rows.afterCommit(() -> {
+            unanswered.remove(call);
+            completion.run();
+        });
     }
 
     /**
@@ -288,13 +286,12 @@ final class JmsMaster {
                         || hasMoreToSweep
                         || hasMoreKeys
                         || relocateBefore > 0;
-        rows.afterCommit(
-                () -> {
-                    isMaintenanceUncommitted = false;
-                    if (hasMore) {
-                        requestMaintenance();
-                    }
-                });
+        rows.afterCommit(() -> {
+            isMaintenanceUncommitted = false;
+            if (hasMore) {
+                requestMaintenance();
+            }
+        });
     }
 
     private void checkTimeouts() {

@@ -49,11 +49,10 @@ final class LossAlarms {
         records.storedAlarms().stream()
                 .filter(stored -> nowMs - stored.lastMs() < DURATION_MS)
                 .sorted(Comparator.comparingLong(StoredAlarm::lastMs))
-                .forEach(
-                        stored ->
-                                alarms.raise(
-                                        stored.alarm(),
-                                        DURATION_MS - Math.max(0, nowMs - stored.lastMs())));
+                .forEach(stored ->
+                        alarms.raise(
+                                stored.alarm(),
+                                DURATION_MS - Math.max(0, nowMs - stored.lastMs())));
     }
 
     void add(ReplicaAlarm alarm) {

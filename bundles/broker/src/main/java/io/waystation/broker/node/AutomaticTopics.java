@@ -23,6 +23,7 @@ import java.util.concurrent.TimeUnit;
  * group, the master of every other group creates it too. Does nothing if topic auto-creation is
  * disabled, or this group is weaker than another. Confined to the group's executor.
  */
+@SuppressWarnings("ReferenceEquality") // identity is meant
 final class AutomaticTopics {
     private static final Logger LOG = LoggerFactory.getLogger(AutomaticTopics.class);
     private static final long TICK_NS = TimeUnit.SECONDS.toNanos(1);

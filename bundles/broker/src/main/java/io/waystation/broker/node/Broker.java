@@ -378,11 +378,10 @@ public final class Broker implements AutoCloseable {
         isStopping = true;
         port.stopAccepting();
         CountDownLatch stopped = new CountDownLatch(1);
-        engine.stop(
-                () -> {
-                    routes.withdraw();
-                    stopped.countDown();
-                });
+        engine.stop(() -> {
+            routes.withdraw();
+            stopped.countDown();
+        });
         if (!await(stopped, STOP_TIMEOUT_NS)) {
             LOG.error("Group {} did not stop in time", options.group());
         }

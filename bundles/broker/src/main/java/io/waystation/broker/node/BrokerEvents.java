@@ -236,11 +236,10 @@ final class BrokerEvents {
         public Collection<String> subscribers(String topic) {
             Sessions sessions = parts().services.sessions();
             return sessions.subscribers(topic).stream()
-                    .filter(
-                            name -> {
-                                ConsumerSession session = sessions.consumers(name);
-                                return session != null && !session.isBroadcasting();
-                            })
+                    .filter(name -> {
+                        ConsumerSession session = sessions.consumers(name);
+                        return session != null && !session.isBroadcasting();
+                    })
                     .toList();
         }
 

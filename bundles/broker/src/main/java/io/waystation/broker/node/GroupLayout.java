@@ -113,20 +113,18 @@ final class GroupLayout {
 
     String initialStrategy(GroupName group) {
         return definition(group)
-                .filter(
-                        each ->
-                                each.origin() == GroupDefinition.Origin.CREATED
-                                        || !configured.containsKey(group))
+                .filter(each ->
+                        each.origin() == GroupDefinition.Origin.CREATED
+                                || !configured.containsKey(group))
                 .map(GroupDefinition::initialStrategy)
                 .orElse(settings.broker_strategy());
     }
 
     private Optional<GroupDefinition> assigned(GroupName group) {
         return definition(group)
-                .filter(
-                        each ->
-                                each.origin() != GroupDefinition.Origin.SETTINGS
-                                        || !configured.containsKey(group));
+                .filter(each ->
+                        each.origin() != GroupDefinition.Origin.SETTINGS
+                                || !configured.containsKey(group));
     }
 
     private Optional<GroupDefinition> definition(GroupName group) {
@@ -220,10 +218,9 @@ final class GroupLayout {
             return !hasController()
                     || Stream.of(settings.cluster_nodes())
                             .map(entry -> new NodeId(entry.split("@", 2)[0]))
-                            .allMatch(
-                                    node ->
-                                            current.nodes().containsKey(node)
-                                                    || current.removedNodes().contains(node));
+                            .allMatch(node ->
+                                    current.nodes().containsKey(node)
+                                            || current.removedNodes().contains(node));
         }
 
         private boolean hasController() {

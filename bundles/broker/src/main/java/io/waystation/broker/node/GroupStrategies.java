@@ -21,6 +21,7 @@ import java.util.function.Function;
  * Tracks the replication strategies installed on this node, and attaches the one that the group
  * uses to its engine. Thread-safe.
  */
+@SuppressWarnings("ReferenceEquality") // identity is meant
 final class GroupStrategies {
     private static final Logger LOG = LoggerFactory.getLogger(GroupStrategies.class);
     private static final long REJOIN_POLL_NS = TimeUnit.MILLISECONDS.toNanos(200);

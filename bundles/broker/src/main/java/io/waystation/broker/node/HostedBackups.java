@@ -30,10 +30,8 @@ final class HostedBackups implements GroupBackups {
     public Map<GroupName, String> strategies() {
         Map<GroupName, String> strategies = new TreeMap<>();
         groups.all()
-                .forEach(
-                        group ->
-                                strategies.put(
-                                        group.options().group(), group.options().strategy()));
+                .forEach(group ->
+                        strategies.put(group.options().group(), group.options().strategy()));
         return strategies;
     }
 

@@ -250,7 +250,7 @@ public final class HostedGroup implements AutoCloseable {
         RestoredStore.holdRetention(
                 opened.engine().trimHolds(), opened.engine().settings(), options.directory());
         opened.whenReady(() -> executor.execute(() -> ready(opened)));
-        var unused =
+        var _ =
                 opened.failure()
                         .thenAccept(reason -> executor.execute(() -> failed(opened, reason)));
         return opened;
@@ -361,7 +361,7 @@ public final class HostedGroup implements AutoCloseable {
         }
         broker = next;
         // The site's configuration may have changed while the broker was being opened.
-        var unused = applySite();
+        var _ = applySite();
         strategies.forEach(next::attach);
         LOG.info("Group {} is open again", options.group());
         return true;

@@ -94,11 +94,10 @@ final class HostedHealth implements DiskUser, NodeAlarmSource {
                     .ifPresent(_ -> alarms.add(ofGroup(group, READ_ONLY_COPY)));
             hosted
                     .engine()
-                    .filter(
-                            engine ->
-                                    stopReason != null
-                                            || !hosted.hasRoute()
-                                            || !engine.site().fence().isOwner())
+                    .filter(engine ->
+                            stopReason != null
+                                    || !hosted.hasRoute()
+                                    || !engine.site().fence().isOwner())
                     .stream()
                     .flatMap(engine -> engine.alarms().list().stream())
                     .forEach(alarm -> alarms.add(ofGroup(group, alarm)));

@@ -154,26 +154,22 @@ final class NodeGroups implements AutoCloseable {
         DataSettings.ReplicaSettings closed = new DataSettings.ReplicaSettings(Map.of(), Map.of());
         Map<GroupName, DataSettings.ReplicaSettings> replicas = new TreeMap<>();
         failures.keySet().forEach(name -> replicas.put(name, closed));
-        groups.forEach(
-                (name, group) ->
-                        replicas.put(
-                                name,
-                                group.engine()
-                                        .map(engine -> engine.settings().report())
-                                        .orElse(closed)));
+        groups.forEach((name, group) ->
+                replicas.put(
+                        name,
+                        group.engine().map(engine -> engine.settings().report()).orElse(closed)));
         return replicas;
     }
 
     /** Returns "group: reason" for each group that has stopped on this node. */
     List<String> stopped() {
         List<String> stopped = new ArrayList<>();
-        groups.forEach(
-                (name, group) -> {
-                    String reason = group.stopReason();
-                    if (reason != null) {
-                        stopped.add(name + ": " + reason);
-                    }
-                });
+        groups.forEach((name, group) -> {
+            String reason = group.stopReason();
+            if (reason != null) {
+                stopped.add(name + ": " + reason);
+            }
+        });
         failures.forEach((name, reason) -> stopped.add(name + ": " + reason));
         return stopped;
     }
@@ -239,7 +235,7 @@ final class NodeGroups implements AutoCloseable {
         group.onHealthChange(() -> healthListener.run());
         groups.put(name, group);
         // The site's configuration may have changed while the group was being opened.
-        var unused = group.applySite();
+        var _ = group.applySite();
     }
 
     private void ready(GroupName group, String endpoint) {

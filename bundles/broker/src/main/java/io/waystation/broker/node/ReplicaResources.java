@@ -174,7 +174,7 @@ final class ReplicaResources implements AutoCloseable {
 
     /** Notes that another replica is the master in the given term. */
     synchronized void follow(Term term) {
-        boolean unused = endsSeeding(term);
+        boolean _ = endsSeeding(term);
         if (servedTerm != null
                 && term.compareTo(servedTerm) > 0
                 && replica.status().master() != null) {

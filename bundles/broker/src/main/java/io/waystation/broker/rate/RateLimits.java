@@ -102,7 +102,7 @@ public final class RateLimits {
 
     /** Applies changed limits to the limiters. Every lookup does this too. */
     void refresh() {
-        Table unused = table();
+        Table _ = table();
     }
 
     @SuppressWarnings("ReferenceEquality") // The list is replaced whenever it changes.
@@ -168,12 +168,9 @@ public final class RateLimits {
     /** Adds the counts of each limit to the broker's runtime information. */
     public void addTo(Map<String, String> runtime) {
         table().limiters
-                .forEach(
-                        (key, limiter) ->
-                                limiter.counts()
-                                        .addTo(
-                                                runtime,
-                                                RateLimit.key(key.kind, key.name, key.topic)));
+                .forEach((key, limiter) ->
+                        limiter.counts()
+                                .addTo(runtime, RateLimit.key(key.kind, key.name, key.topic)));
     }
 
     /** Cancels the waiting requests. Called when the broker stops. */

@@ -61,9 +61,8 @@ final class BackedUpTopic {
                 case EntryKind.RECLAIM ->
                         ReclaimEntry.decode(entry.body())
                                 .firstOffsets()
-                                .forEach(
-                                        (queue, first) ->
-                                                firstOffsets.merge(queue, first, Math::max));
+                                .forEach((queue, first) ->
+                                        firstOffsets.merge(queue, first, Math::max));
                 default -> {
                     // No other entry changes which messages a topic has.
                 }

@@ -119,16 +119,15 @@ public final class LogContent {
     private boolean hasRows(byte[]... prefixes) {
         AtomicBoolean isFound = new AtomicBoolean();
         Stream.of(prefixes)
-                .forEach(
-                        prefix ->
-                                store.state()
-                                        .scan(
-                                                prefix,
-                                                prefix,
-                                                (_, _) -> {
-                                                    isFound.set(true);
-                                                    return false;
-                                                }));
+                .forEach(prefix ->
+                        store.state()
+                                .scan(
+                                        prefix,
+                                        prefix,
+                                        (_, _) -> {
+                                            isFound.set(true);
+                                            return false;
+                                        }));
         return isFound.get();
     }
 }

@@ -144,11 +144,10 @@ final class LogReuse implements AutoCloseable {
 
     private Future<?> submit(Work work) {
         FutureTask<Boolean> task =
-                new FutureTask<>(
-                        () -> {
-                            work.run();
-                            return true;
-                        });
+                new FutureTask<>(() -> {
+                    work.run();
+                    return true;
+                });
         worker.execute(task);
         return task;
     }

@@ -67,12 +67,11 @@ final class PeerLog implements SnapshotLog {
                     numbers(
                                     0,
                                     log.reclaimed().stream()
-                                            .flatMapToLong(
-                                                    range ->
-                                                            LongStream.of(
-                                                                    range.from(),
-                                                                    range.to(),
-                                                                    range.bytes()))
+                                            .flatMapToLong(range ->
+                                                    LongStream.of(
+                                                            range.from(),
+                                                            range.to(),
+                                                            range.bytes()))
                                             .toArray())
                             .flip();
             case RECLAIMED -> encode(log.readReclaimed(in.getLong(), in.getLong(), bytesMax(in)));

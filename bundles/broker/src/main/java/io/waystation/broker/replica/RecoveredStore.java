@@ -34,7 +34,7 @@ public final class RecoveredStore {
             try (GroupStore store = stores.openWithFsync(group, directory)) {
                 if (Files.readString(marker)
                         .equals(Long.toString(store.log().bounds().lastIndex()))) {
-                    LogReplay unused = new LogReplay(store);
+                    LogReplay _ = new LogReplay(store);
                 }
             }
             DurableFiles.delete(marker);

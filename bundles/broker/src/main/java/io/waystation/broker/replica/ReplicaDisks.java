@@ -74,10 +74,8 @@ public final class ReplicaDisks implements AutoCloseable {
         if (status.role() == GroupStatus.Role.MASTER) {
             Map<NodeId, DiskUsage> slaves = new HashMap<>();
             status.inSync()
-                    .forEach(
-                            node ->
-                                    slaves.put(
-                                            node, reports.getOrDefault(node, DiskUsage.UNLIMITED)));
+                    .forEach(node ->
+                            slaves.put(node, reports.getOrDefault(node, DiskUsage.UNLIMITED)));
             slaves.remove(transport.self());
             retentionControl.reportRequiredDisks(required().among(slaves));
         }

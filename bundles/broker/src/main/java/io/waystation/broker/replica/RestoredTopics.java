@@ -36,7 +36,7 @@ public final class RestoredTopics implements BackupTopics {
     public void read(Path directory, String topic, Consumer<Content> reader) {
         RestoredStore.complete(stores, NAME, directory);
         try (GroupStore store = stores.open(NAME, directory)) {
-            LogReplay unused = new LogReplay(store);
+            LogReplay _ = new LogReplay(store);
             byte[] row = store.state().get(StateKeys.named(StateKeys.TOPIC, topic));
             if (row != null) {
                 TopicSettings settings = EntryCodec.topic(ByteBuffer.wrap(row));

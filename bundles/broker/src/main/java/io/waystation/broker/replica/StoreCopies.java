@@ -139,19 +139,18 @@ public final class StoreCopies implements AutoCloseable {
      *     caller must then call {@link #accept} or {@link #discard}
      */
     public void fetch(NodeId from, Reason reason, Runnable completion) {
-        executor.execute(
-                () -> {
-                    if (fetch == null && environment.clock().monotonicNs() - retryAtNs >= 0) {
-                        LOG.info("Rebuilding the replica of group {} from node {}", group, from);
-                        onComplete =
-                                () -> {
-                                    oldStore = classifyOldStore(reason);
-                                    completion.run();
-                                };
-                        timer.start();
-                        start(from, reason);
-                    }
-                });
+        executor.execute(() -> {
+            if (fetch == null && environment.clock().monotonicNs() - retryAtNs >= 0) {
+                LOG.info("Rebuilding the replica of group {} from node {}", group, from);
+                onComplete =
+                        () -> {
+                            oldStore = classifyOldStore(reason);
+                            completion.run();
+                        };
+                timer.start();
+                start(from, reason);
+            }
+        });
     }
 
     private void start(NodeId from, Reason reason) {
@@ -292,13 +291,12 @@ public final class StoreCopies implements AutoCloseable {
 
         @Override
         public void disconnected(NodeId peer) {
-            executor.execute(
-                    () -> {
-                        if (fetch != null) {
-                            fetch.disconnected(peer);
-                            checkFetch(fetch);
-                        }
-                    });
+            executor.execute(() -> {
+                if (fetch != null) {
+                    fetch.disconnected(peer);
+                    checkFetch(fetch);
+                }
+            });
         }
     }
 }

@@ -87,20 +87,16 @@ record TailEntry(String id, GroupName group, Path file, @Nullable Path retainedI
     private static void read(QuarantinedTail tail, Predicate<KeptMessage> messages)
             throws IOException {
         RecordMessages reader = new RecordMessages();
-        tail.forEach(
-                frame -> {
-                    if (frame.kind() == FrameKind.RECORD) {
-                        reader.survey(BatchRecord.of(frame.payload()));
-                    }
-                    return true;
-                });
-        tail.forEach(
-                frame ->
-                        frame.kind() != FrameKind.RECORD
-                                || reader
-                                        .read(frame.term(), BatchRecord.of(frame.payload()))
-                                        .stream()
-                                        .allMatch(messages));
+        tail.forEach(frame -> {
+            if (frame.kind() == FrameKind.RECORD) {
+                reader.survey(BatchRecord.of(frame.payload()));
+            }
+            return true;
+        });
+        tail.forEach(frame ->
+                frame.kind() != FrameKind.RECORD
+                        || reader.read(frame.term(), BatchRecord.of(frame.payload())).stream()
+                                .allMatch(messages));
     }
 
     @Override

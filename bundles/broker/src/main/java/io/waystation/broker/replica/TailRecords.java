@@ -70,15 +70,14 @@ public final class TailRecords implements LongFunction<@Nullable BatchRecord> {
 
         boolean[] wantsMore = {true};
         try {
-            frames.forEach(
-                    frame -> {
-                        wantsMore[0] =
-                                frame.kind() != FrameKind.RECORD
-                                        || messages.next(BatchRecord.of(frame.payload())).stream()
-                                                .map(messages::read)
-                                                .allMatch(envelopes);
-                        return wantsMore[0];
-                    });
+            frames.forEach(frame -> {
+                wantsMore[0] =
+                        frame.kind() != FrameKind.RECORD
+                                || messages.next(BatchRecord.of(frame.payload())).stream()
+                                        .map(messages::read)
+                                        .allMatch(envelopes);
+                return wantsMore[0];
+            });
             for (TailMessages.Send send : messages.uncommitted()) {
                 wantsMore[0] =
                         wantsMore[0]
@@ -105,13 +104,12 @@ public final class TailRecords implements LongFunction<@Nullable BatchRecord> {
     static Iterable<LogFrame> context(MessageLog log, Iterable<LogFrame> tail) {
         SortedSet<Long> needed = new TreeSet<>();
         TailMessages messages =
-                new TailMessages(
-                        position -> {
-                            long index = log.indexOf(position);
-                            needed.add(index);
-                            LogFrame frame = index < 0 ? null : log.read(index);
-                            return frame == null ? null : BatchRecord.of(frame.payload());
-                        });
+                new TailMessages(position -> {
+                    long index = log.indexOf(position);
+                    needed.add(index);
+                    LogFrame frame = index < 0 ? null : log.read(index);
+                    return frame == null ? null : BatchRecord.of(frame.payload());
+                });
         long start = Long.MAX_VALUE;
         for (LogFrame frame : tail) {
             if (frame.kind() == FrameKind.RECORD) {

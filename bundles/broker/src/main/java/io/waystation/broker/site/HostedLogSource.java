@@ -75,10 +75,9 @@ final class HostedLogSource implements LogSource, TrimHold {
     public long firstNeeded(long trimPosition, boolean isDiskPressure) {
         boolean isLinked =
                 access.find()
-                        .filter(
-                                replica ->
-                                        replica.site().fence().setup().hasPeer()
-                                                && replica.state().epoch().isLinked())
+                        .filter(replica ->
+                                replica.site().fence().setup().hasPeer()
+                                        && replica.state().epoch().isLinked())
                         .isPresent();
         return isLinked && !isDiskPressure ? retainedPosition : trimPosition;
     }
@@ -86,14 +85,13 @@ final class HostedLogSource implements LogSource, TrimHold {
     @Override
     public synchronized Path createSnapshot() {
         Path target = directory.clearOutgoing();
-        return access.withStore(
-                replica -> {
-                    Check.input(
-                            replica.site().fence().role() == SiteRole.PRIMARY,
-                            "Only the primary provides snapshots");
-                    replica.store().snapshot(target);
-                    return target;
-                });
+        return access.withStore(replica -> {
+            Check.input(
+                    replica.site().fence().role() == SiteRole.PRIMARY,
+                    "Only the primary provides snapshots");
+            replica.store().snapshot(target);
+            return target;
+        });
     }
 
     @Override

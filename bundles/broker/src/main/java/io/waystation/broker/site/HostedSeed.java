@@ -120,11 +120,10 @@ final class HostedSeed implements MirrorSeed {
                         own.compare(StoreLineage.applied(source)).commonPosition());
         directory.deleteOwnLog();
         if (proven > 0 || common > source.extent().startPosition()) {
-            access.withStore(
-                    replica -> {
-                        replica.store().linkLog(directory.ownLog());
-                        return directory.ownLog();
-                    });
+            access.withStore(replica -> {
+                replica.store().linkLog(directory.ownLog());
+                return directory.ownLog();
+            });
         }
         return stores.assemble(
                 directory.incoming(),

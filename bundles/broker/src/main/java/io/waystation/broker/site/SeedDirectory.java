@@ -92,10 +92,9 @@ final class SeedDirectory {
                                 marker.snapshotId,
                                 marker.term.value(),
                                 marker.keepsOldData);
-        change(
-                () ->
-                        DurableFiles.replace(
-                                root.resolve("seed"), line.getBytes(StandardCharsets.US_ASCII)));
+        change(() ->
+                DurableFiles.replace(
+                        root.resolve("seed"), line.getBytes(StandardCharsets.US_ASCII)));
     }
 
     /** Returns the storage for log metadata that must survive the replacement of the store. */
@@ -152,15 +151,14 @@ final class SeedDirectory {
 
     /** Empties the incoming directory. Its files are kept if no earlier attempt got further. */
     void clearIncoming() {
-        change(
-                () -> {
-                    if (size(incoming()) > size(earlierAttempt())) {
-                        deleteTree(earlierAttempt());
-                        DurableFiles.move(incoming(), earlierAttempt());
-                    }
-                    deleteTree(incoming());
-                    Files.createDirectory(incoming());
-                });
+        change(() -> {
+            if (size(incoming()) > size(earlierAttempt())) {
+                deleteTree(earlierAttempt());
+                DurableFiles.move(incoming(), earlierAttempt());
+            }
+            deleteTree(incoming());
+            Files.createDirectory(incoming());
+        });
     }
 
     void deleteIncoming() {
@@ -170,12 +168,11 @@ final class SeedDirectory {
     }
 
     void fsyncIncoming() {
-        change(
-                () -> {
-                    for (Path path : childrenFirst(incoming())) {
-                        DurableFiles.fsync(path);
-                    }
-                });
+        change(() -> {
+            for (Path path : childrenFirst(incoming())) {
+                DurableFiles.fsync(path);
+            }
+        });
     }
 
     /**
@@ -186,19 +183,18 @@ final class SeedDirectory {
      */
     Path swap(Marker marker) {
         Path replaced = root.resolve("replaced-" + Long.toHexString(marker.snapshotId));
-        change(
-                () -> {
-                    if (Files.exists(incoming())) {
-                        moveIfPresent(store, replaced);
-                        DurableFiles.move(incoming(), store);
-                    }
-                    for (String name : CARRIED_OVER) {
-                        moveIfPresent(replaced.resolve(name), store.resolve(name));
-                    }
-                    if (!marker.keepsOldData) {
-                        deleteTree(replaced);
-                    }
-                });
+        change(() -> {
+            if (Files.exists(incoming())) {
+                moveIfPresent(store, replaced);
+                DurableFiles.move(incoming(), store);
+            }
+            for (String name : CARRIED_OVER) {
+                moveIfPresent(replaced.resolve(name), store.resolve(name));
+            }
+            if (!marker.keepsOldData) {
+                deleteTree(replaced);
+            }
+        });
         return replaced;
     }
 

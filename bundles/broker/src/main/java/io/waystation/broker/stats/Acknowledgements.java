@@ -199,17 +199,16 @@ public final class Acknowledgements {
         int now = ticks + 1;
         ticks = now;
         groups.values()
-                .removeIf(
-                        counts -> {
-                            synchronized (counts) {
-                                counts.finished.tick();
-                                int before = counts.queues.size();
-                                counts.queues
-                                        .values()
-                                        .removeIf(queue -> now - queue.usedTick > IDLE_TICKS_MAX);
-                                queueCount.addAndGet(counts.queues.size() - before);
-                                return now - counts.usedTick > IDLE_TICKS_MAX;
-                            }
-                        });
+                .removeIf(counts -> {
+                    synchronized (counts) {
+                        counts.finished.tick();
+                        int before = counts.queues.size();
+                        counts.queues
+                                .values()
+                                .removeIf(queue -> now - queue.usedTick > IDLE_TICKS_MAX);
+                        queueCount.addAndGet(counts.queues.size() - before);
+                        return now - counts.usedTick > IDLE_TICKS_MAX;
+                    }
+                });
     }
 }

@@ -65,11 +65,10 @@ public final class ZoneTraffic {
 
     void tick() {
         counted.values()
-                .forEach(
-                        counts -> {
-                            counts.written.tick();
-                            counts.read.tick();
-                        });
+                .forEach(counts -> {
+                    counts.written.tick();
+                    counts.read.tick();
+                });
     }
 
     void forget(String topic) {
@@ -82,11 +81,10 @@ public final class ZoneTraffic {
      */
     public Map<String, String> lastHour() {
         Map<String, String> all = new TreeMap<>();
-        counted.forEach(
-                (clients, counts) ->
-                        all.put(
-                                clients.topic + "@" + clients.zone,
-                                counts.written.lastHour() + " " + counts.read.lastHour()));
+        counted.forEach((clients, counts) ->
+                all.put(
+                        clients.topic + "@" + clients.zone,
+                        counts.written.lastHour() + " " + counts.read.lastHour()));
         return all;
     }
 }

@@ -68,13 +68,8 @@ final class JmsAuditTest {
                             ? List.of()
                             : List.of("boss JMS_" + command + " queue ORDERS"),
                     broker.audited.stream()
-                            .map(
-                                    each ->
-                                            each.accessKey()
-                                                    + " "
-                                                    + each.action()
-                                                    + " "
-                                                    + each.target())
+                            .map(each ->
+                                    each.accessKey() + " " + each.action() + " " + each.target())
                             .toList());
         }
     }

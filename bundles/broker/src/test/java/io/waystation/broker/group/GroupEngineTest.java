@@ -527,7 +527,7 @@ final class GroupEngineTest {
         Completion late = group.reply("late").with("result");
         log.post(
                 () -> {
-                    long unused = log.appendPayload(new byte[1], late);
+                    long _ = log.appendPayload(new byte[1], late);
                     throw new WaystationException(WaystationException.Category.RETRY, "failed");
                 },
                 late);
@@ -537,7 +537,7 @@ final class GroupEngineTest {
         Completion broken = group.completion("broken");
         log.post(
                 () -> {
-                    long unused = log.appendPayload(new byte[1], broken);
+                    long _ = log.appendPayload(new byte[1], broken);
                     throw new IllegalStateException("failed");
                 },
                 broken);

@@ -333,7 +333,7 @@ public final class GroupFixture
 
     /** Starts the group and leaves one message and one consumer group proposed but uncommitted. */
     void startWithUncommittedWrites() {
-        var unused = started();
+        var _ = started();
         send("T", 0, "a");
         executor.run();
         drainEvents();

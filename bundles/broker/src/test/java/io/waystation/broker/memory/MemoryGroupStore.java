@@ -135,15 +135,14 @@ public final class MemoryGroupStore implements GroupStore {
             }
             appliedPosition = record.endPosition();
         }
-        changes.visit(
-                (key, value, isNew) -> {
-                    Check.that(!isNew || !state.containsKey(key), "a new key is there");
-                    if (value == null) {
-                        state.remove(key);
-                    } else {
-                        state.put(key, value);
-                    }
-                });
+        changes.visit((key, value, isNew) -> {
+            Check.that(!isNew || !state.containsKey(key), "a new key is there");
+            if (value == null) {
+                state.remove(key);
+            } else {
+                state.put(key, value);
+            }
+        });
         bodies.headMap(reclaimPosition).keySet().removeIf(position -> !isLive(position));
         appliedIndex = index;
     }

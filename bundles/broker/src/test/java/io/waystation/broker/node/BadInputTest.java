@@ -112,15 +112,12 @@ final class BadInputTest {
                 };
         int code = random.nextInt(4) == 0 ? valid.code() : CODES[random.nextInt(CODES.length)];
         RemotingCommand request = RemotingCommand.request(code);
-        valid.forEachField(
-                (name, value) -> {
-                    int mutation = random.nextInt(6);
-                    if (mutation != 0) {
-                        request.add(
-                                name,
-                                mutation == 1 ? VALUES[random.nextInt(VALUES.length)] : value);
-                    }
-                });
+        valid.forEachField((name, value) -> {
+            int mutation = random.nextInt(6);
+            if (mutation != 0) {
+                request.add(name, mutation == 1 ? VALUES[random.nextInt(VALUES.length)] : value);
+            }
+        });
         for (String name : List.of("offset", "group", "timestamp", "key", "delayLevel")) {
             if (random.nextInt(3) == 0) {
                 request.add(name, VALUES[random.nextInt(VALUES.length)]);

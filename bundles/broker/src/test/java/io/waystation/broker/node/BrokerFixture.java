@@ -137,14 +137,11 @@ public final class BrokerFixture implements AutoCloseable, AfterEachCallback {
         @Override
         public synchronized void publishTopics(
                 GroupName group, Term term, Collection<TopicRoute> changed) {
-            changed.forEach(
-                    topic ->
-                            topics.computeIfAbsent(
-                                            topic.topic(),
-                                            name ->
-                                                    new TreeMap<>(
-                                                            Comparator.comparing(GroupName::value)))
-                                    .put(group, topic));
+            changed.forEach(topic ->
+                    topics.computeIfAbsent(
+                                    topic.topic(),
+                                    name -> new TreeMap<>(Comparator.comparing(GroupName::value)))
+                            .put(group, topic));
         }
 
         @Override
@@ -190,11 +187,10 @@ public final class BrokerFixture implements AutoCloseable, AfterEachCallback {
         @Override
         public synchronized Map<String, TopicRoute> automaticTopics() {
             Map<String, TopicRoute> automatic = new TreeMap<>();
-            topics.forEach(
-                    (name, queues) ->
-                            queues.values().stream()
-                                    .filter(TopicRoute::isAutomatic)
-                                    .forEach(topic -> automatic.put(name, topic)));
+            topics.forEach((name, queues) ->
+                    queues.values().stream()
+                            .filter(TopicRoute::isAutomatic)
+                            .forEach(topic -> automatic.put(name, topic)));
             return automatic;
         }
 

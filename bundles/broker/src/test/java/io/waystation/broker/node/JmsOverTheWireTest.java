@@ -51,10 +51,8 @@ final class JmsOverTheWireTest {
         assertEquals(
                 List.of("urgent"),
                 items.stream()
-                        .map(
-                                item ->
-                                        JmsFields.decode(item.get(JmsField.MESSAGE))
-                                                .get(JmsField.TYPE))
+                        .map(item ->
+                                JmsFields.decode(item.get(JmsField.MESSAGE)).get(JmsField.TYPE))
                         .toList());
     }
 

@@ -252,10 +252,9 @@ final class PopRequestTest {
         response.release();
         return List.of(body.split("\"queueId\":")).stream()
                 .skip(1)
-                .map(
-                        text ->
-                                text.substring(0, text.indexOf(','))
-                                        + (text.contains("POP") ? " POP" : " PULL"))
+                .map(text ->
+                        text.substring(0, text.indexOf(','))
+                                + (text.contains("POP") ? " POP" : " PULL"))
                 .sorted()
                 .toList();
     }

@@ -54,11 +54,10 @@ class PeerLogTest {
     /** Returns a log that expects one query, after checking that the server has the same layout. */
     private static PeerLog log(String query, String result) {
         PeerLog log =
-                new PeerLog(
-                        sent -> {
-                            assertEquals(bytes(query), sent);
-                            return bytes(result);
-                        });
+                new PeerLog(sent -> {
+                    assertEquals(bytes(query), sent);
+                    return bytes(result);
+                });
         assertEquals(bytes(result), PeerLog.serve(log, bytes(query)));
         return log;
     }

@@ -63,11 +63,10 @@ class QuarantineDirectoryTest {
         quarantine
                 .list()
                 .getFirst()
-                .forEach(
-                        frame -> {
-                            read.add(frame.index());
-                            return frame.index() < 8;
-                        });
+                .forEach(frame -> {
+                    read.add(frame.index());
+                    return frame.index() < 8;
+                });
         assertEquals(List.of(7L, 8L), read);
     }
 

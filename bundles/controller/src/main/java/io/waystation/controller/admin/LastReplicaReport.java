@@ -24,10 +24,8 @@ public record LastReplicaReport(
         return reports.stream()
                 .filter(report -> report.group.equals(group) && report.node.equals(node))
                 .findFirst()
-                .orElseGet(
-                        () ->
-                                new LastReplicaReport(
-                                        group, node, 0, Long.MAX_VALUE, Long.MAX_VALUE));
+                .orElseGet(() ->
+                        new LastReplicaReport(group, node, 0, Long.MAX_VALUE, Long.MAX_VALUE));
     }
 
     /**

@@ -49,30 +49,28 @@ public final class DocumentParts {
     /** Returns a copy of the entries in which every document is whole. Idempotent. */
     public static Map<String, String> join(Map<String, String> entries) {
         Map<String, String> whole = new TreeMap<>(entries);
-        entries.forEach(
-                (key, first) -> {
-                    if (first.length() == PART_CHARS && mayHaveParts(key)) {
-                        StringBuilder text = new StringBuilder(first);
-                        laterParts(entries, key).forEach(part -> text.append(whole.remove(part)));
-                        whole.put(key, text.toString());
-                    }
-                });
+        entries.forEach((key, first) -> {
+            if (first.length() == PART_CHARS && mayHaveParts(key)) {
+                StringBuilder text = new StringBuilder(first);
+                laterParts(entries, key).forEach(part -> text.append(whole.remove(part)));
+                whole.put(key, text.toString());
+            }
+        });
         return whole;
     }
 
     /** Returns a copy of the entries in which every long document is in parts. Idempotent. */
     public static Map<String, String> split(Map<String, String> entries) {
         Map<String, String> parts = new TreeMap<>(entries);
-        entries.forEach(
-                (key, text) -> {
-                    if (text.length() > PART_CHARS && mayHaveParts(key)) {
-                        for (int at = 0; at < text.length(); at += PART_CHARS) {
-                            parts.put(
-                                    partKey(key, at / PART_CHARS),
-                                    text.substring(at, Math.min(text.length(), at + PART_CHARS)));
-                        }
-                    }
-                });
+        entries.forEach((key, text) -> {
+            if (text.length() > PART_CHARS && mayHaveParts(key)) {
+                for (int at = 0; at < text.length(); at += PART_CHARS) {
+                    parts.put(
+                            partKey(key, at / PART_CHARS),
+                            text.substring(at, Math.min(text.length(), at + PART_CHARS)));
+                }
+            }
+        });
         return parts;
     }
 

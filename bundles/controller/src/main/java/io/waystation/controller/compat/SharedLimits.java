@@ -67,10 +67,9 @@ public final class SharedLimits {
     /** Returns whether an earlier release can store each of the entries. */
     public static boolean areShort(Map<String, String> entries) {
         return entries.entrySet().stream()
-                .allMatch(
-                        entry ->
-                                entry.getKey().length() <= KEY_CHARS_MAX
-                                        && entry.getValue().length() <= charsMax(entry.getValue()));
+                .allMatch(entry ->
+                        entry.getKey().length() <= KEY_CHARS_MAX
+                                && entry.getValue().length() <= charsMax(entry.getValue()));
     }
 
     private static int charsMax(String value) {

@@ -123,10 +123,9 @@ public final class RecoveryWait {
                         .orElse(LogEnd.EMPTY);
         Map<NodeId, LogEnd> current = new TreeMap<>(ends);
         current.entrySet()
-                .removeIf(
-                        each ->
-                                reports.unverifiedSinceNs().containsKey(each.getKey())
-                                        && each.getValue().compareTo(longest) < 0);
+                .removeIf(each ->
+                        reports.unverifiedSinceNs().containsKey(each.getKey())
+                                && each.getValue().compareTo(longest) < 0);
         return current;
     }
 

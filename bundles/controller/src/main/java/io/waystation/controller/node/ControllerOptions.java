@@ -55,14 +55,12 @@ record ControllerOptions(NodeId self, VoterOptions voters, Path directory) {
                         && chosen.size() <= ConfigurationCatalogue.VOTERS_MAX,
                 "controller.voters: %s are not one, three or five of cluster.nodes",
                 chosen);
-        members.forEach(
-                (group, groupNodes) ->
-                        Check.input(
-                                all.containsAll(groupNodes),
-                                "broker.groups: %s has unknown nodes; list all of %s in"
-                                        + " cluster.nodes",
-                                group,
-                                groupNodes));
+        members.forEach((group, groupNodes) ->
+                Check.input(
+                        all.containsAll(groupNodes),
+                        "broker.groups: %s has unknown nodes; list all of %s in" + " cluster.nodes",
+                        group,
+                        groupNodes));
         return new ControllerOptions(
                 self, new VoterOptions(chosen, LeaseTimes.DEFAULT, members), directory);
     }

@@ -57,7 +57,7 @@ public final class OfflineRecovery implements QuorumRecovery {
         }
         DurableFiles.fsync(staged.database());
         DurableFiles.replace(staged.recoveredMarker(), "");
-        Path unused = current(request).setAside("replaced");
+        Path _ = current(request).setAside("replaced");
         DurableFiles.move(staged.path(), current(request).path());
         return survey.plan;
     }

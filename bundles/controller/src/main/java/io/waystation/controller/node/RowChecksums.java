@@ -39,11 +39,10 @@ final class RowChecksums {
     static long checksum(long first, Map<?, Long> rows) {
         CRC32C checksum = new CRC32C();
         checksum.update(bytes(first));
-        rows.forEach(
-                (name, value) -> {
-                    checksum.update(name.toString().getBytes(StandardCharsets.UTF_8));
-                    checksum.update(bytes(value));
-                });
+        rows.forEach((name, value) -> {
+            checksum.update(name.toString().getBytes(StandardCharsets.UTF_8));
+            checksum.update(bytes(value));
+        });
         return checksum.getValue();
     }
 

@@ -76,7 +76,7 @@ record SnapshotFiles(Path directory) {
      */
     void repair(Snapshot current) throws IOException {
         try {
-            Snapshot unused = read();
+            Snapshot _ = read();
         } catch (VoterDamagedException e) {
             LOG.error(
                     "Rewriting a damaged controller snapshot; check the disk: {}", e.getMessage());

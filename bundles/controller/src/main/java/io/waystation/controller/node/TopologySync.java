@@ -84,14 +84,13 @@ final class TopologySync implements MetadataListener {
             lastChange =
                     controller
                             .change(local.self().id().value(), change)
-                            .whenComplete(
-                                    (_, failure) -> {
-                                        if (failure != null) {
-                                            LOG.debug(
-                                                    "Failed to synchronize the topology: {}",
-                                                    failure.toString());
-                                        }
-                                    })
+                            .whenComplete((_, failure) -> {
+                                if (failure != null) {
+                                    LOG.debug(
+                                            "Failed to synchronize the topology: {}",
+                                            failure.toString());
+                                }
+                            })
                             .toCompletableFuture();
         }
     }

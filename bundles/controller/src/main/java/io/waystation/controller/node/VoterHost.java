@@ -147,12 +147,11 @@ final class VoterHost implements VoterPorts, Membership, AutoCloseable {
     }
 
     void receive(NodeId from, Message.ToVoter message) {
-        executor.execute(
-                () -> {
-                    if (raft != null && !machine.hasFailed()) {
-                        voter.receive(from, message);
-                    }
-                });
+        executor.execute(() -> {
+            if (raft != null && !machine.hasFailed()) {
+                voter.receive(from, message);
+            }
+        });
     }
 
     /**

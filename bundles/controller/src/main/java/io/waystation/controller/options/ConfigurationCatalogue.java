@@ -142,7 +142,7 @@ public final class ConfigurationCatalogue {
                 return text;
             }
             try {
-                ZoneNetworks unused =
+                ZoneNetworks _ =
                         ZoneNetworks.of(
                                 Stream.of(text.split("\\+", -1))
                                         .map(network -> "zone@" + network)
@@ -266,18 +266,17 @@ public final class ConfigurationCatalogue {
      */
     private static void checkFsyncEnabled(GroupRecord group) {
         group.registrations()
-                .forEach(
-                        (node, registration) ->
-                                Check.input(
-                                        registration.report().identity().forcesToDevice(),
-                                        Text.of(
-                                                        "RAFT_NEEDS_SYNC_FLUSH",
-                                                        "Group {0} cannot change to strategy raft:"
-                                                            + " it requires store.flush=sync, which"
-                                                            + " node {1} does not use",
-                                                        group.group(),
-                                                        node)
-                                                .at("value")));
+                .forEach((node, registration) ->
+                        Check.input(
+                                registration.report().identity().forcesToDevice(),
+                                Text.of(
+                                                "RAFT_NEEDS_SYNC_FLUSH",
+                                                "Group {0} cannot change to strategy raft:"
+                                                        + " it requires store.flush=sync, which"
+                                                        + " node {1} does not use",
+                                                group.group(),
+                                                node)
+                                        .at("value")));
     }
 
     /** A broker cannot change directly between two strategies that elect their own master. */

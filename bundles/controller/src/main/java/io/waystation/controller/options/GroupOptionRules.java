@@ -108,10 +108,8 @@ public final class GroupOptionRules {
     private static void checkFloating(ControllerState state, GroupRecord group, String host) {
         Check.input(
                 state.groups().values().stream()
-                                .filter(
-                                        each ->
-                                                host.equals(
-                                                        each.options().get(FloatingAddress.OPTION)))
+                                .filter(each ->
+                                        host.equals(each.options().get(FloatingAddress.OPTION)))
                                 .count()
                         == 1,
                 Text.of(

@@ -198,19 +198,18 @@ final class AdminClient implements MastershipAdmin {
         request.responses.entrySet().stream()
                 .filter(each -> isEnough && each.getKey().equals(each.getValue().leader()))
                 .findFirst()
-                .ifPresent(
-                        leaderResponse -> {
-                            inFlight.remove(response.number());
-                            request.result.complete(
-                                    view(
-                                            leaderResponse.getKey(),
-                                            leaderResponse.getValue(),
-                                            LastReplicaReport.ofMajority(
-                                                    request.responses.values().stream()
-                                                            .map(StateResponse::lastReports)
-                                                            .toList(),
-                                                    majority)));
-                        });
+                .ifPresent(leaderResponse -> {
+                    inFlight.remove(response.number());
+                    request.result.complete(
+                            view(
+                                    leaderResponse.getKey(),
+                                    leaderResponse.getValue(),
+                                    LastReplicaReport.ofMajority(
+                                            request.responses.values().stream()
+                                                    .map(StateResponse::lastReports)
+                                                    .toList(),
+                                            majority)));
+                });
     }
 
     private static ControllerView view(
@@ -221,22 +220,20 @@ final class AdminClient implements MastershipAdmin {
     @Override
     public CompletionStage<GroupRecord> handOver(GroupName group, NodeId candidate) {
         CompletableFuture<GroupRecord> result = new CompletableFuture<>();
-        view().whenComplete(
-                        (view, failure) -> {
-                            GroupRecord current = view == null ? null : view.state().group(group);
-                            if (failure != null) {
-                                result.completeExceptionally(failure);
-                            } else if (current == null || !current.isElectable(candidate)) {
-                                result.completeExceptionally(
-                                        new WaystationException(
-                                                Category.ERROR,
-                                                candidate + " is not in sync in group " + group));
-                            } else if (candidate.equals(current.master())) {
-                                result.complete(current);
-                            } else {
-                                awaitHandOver(current, candidate, 0, result);
-                            }
-                        });
+        view().whenComplete((view, failure) -> {
+            GroupRecord current = view == null ? null : view.state().group(group);
+            if (failure != null) {
+                result.completeExceptionally(failure);
+            } else if (current == null || !current.isElectable(candidate)) {
+                result.completeExceptionally(
+                        new WaystationException(
+                                Category.ERROR, candidate + " is not in sync in group " + group));
+            } else if (candidate.equals(current.master())) {
+                result.complete(current);
+            } else {
+                awaitHandOver(current, candidate, 0, result);
+            }
+        });
         return result;
     }
 
@@ -254,34 +251,25 @@ final class AdminClient implements MastershipAdmin {
      */
     private void permit(
             PermitUnclean permit, int attemptsLeft, CompletableFuture<GroupRecord> result) {
-        view().whenComplete(
-                        (view, failure) -> {
-                            GroupRecord current =
-                                    view == null ? null : view.state().group(permit.group());
-                            if (failure != null) {
-                                result.completeExceptionally(failure);
-                            } else if (current == null
-                                    || current.version() != permit.expectedVersion()) {
-                                completeElection(current, permit, result);
-                            } else if (attemptsLeft == 0) {
-                                result.completeExceptionally(
-                                        retriableError(
-                                                Text.of(
-                                                        "ELECTION_TIMED_OUT",
-                                                        "No master was elected in group {0}",
-                                                        permit.group())));
-                            } else {
-                                voters.get()
-                                        .forEach(
-                                                voter ->
-                                                        ports.send(
-                                                                voter,
-                                                                new CommandRequest(permit, false)));
-                                executor.schedule(
-                                        RETRY_INTERVAL_NS,
-                                        () -> permit(permit, attemptsLeft - 1, result));
-                            }
-                        });
+        view().whenComplete((view, failure) -> {
+            GroupRecord current = view == null ? null : view.state().group(permit.group());
+            if (failure != null) {
+                result.completeExceptionally(failure);
+            } else if (current == null || current.version() != permit.expectedVersion()) {
+                completeElection(current, permit, result);
+            } else if (attemptsLeft == 0) {
+                result.completeExceptionally(
+                        retriableError(
+                                Text.of(
+                                        "ELECTION_TIMED_OUT",
+                                        "No master was elected in group {0}",
+                                        permit.group())));
+            } else {
+                voters.get().forEach(voter -> ports.send(voter, new CommandRequest(permit, false)));
+                executor.schedule(
+                        RETRY_INTERVAL_NS, () -> permit(permit, attemptsLeft - 1, result));
+            }
+        });
     }
 
     private static void completeElection(
@@ -327,30 +315,25 @@ final class AdminClient implements MastershipAdmin {
             NodeId candidate,
             int attempt,
             CompletableFuture<GroupRecord> result) {
-        view().whenComplete(
-                        (view, failure) -> {
-                            GroupRecord current =
-                                    view == null ? null : view.state().group(requested.group());
-                            if (failure != null) {
-                                result.completeExceptionally(failure);
-                            } else if (current != null && candidate.equals(current.master())) {
-                                result.complete(current);
-                            } else if (current != null
-                                    && pursueHandOver(requested, current, candidate, attempt)) {
-                                executor.schedule(
-                                        RETRY_INTERVAL_NS,
-                                        () ->
-                                                awaitHandOver(
-                                                        current, candidate, attempt + 1, result));
-                            } else {
-                                result.completeExceptionally(
-                                        retriableError(
-                                                Text.of(
-                                                        "HAND_OVER_TIMED_OUT",
-                                                        "Group {0} was not handed over",
-                                                        requested.group())));
-                            }
-                        });
+        view().whenComplete((view, failure) -> {
+            GroupRecord current = view == null ? null : view.state().group(requested.group());
+            if (failure != null) {
+                result.completeExceptionally(failure);
+            } else if (current != null && candidate.equals(current.master())) {
+                result.complete(current);
+            } else if (current != null && pursueHandOver(requested, current, candidate, attempt)) {
+                executor.schedule(
+                        RETRY_INTERVAL_NS,
+                        () -> awaitHandOver(current, candidate, attempt + 1, result));
+            } else {
+                result.completeExceptionally(
+                        retriableError(
+                                Text.of(
+                                        "HAND_OVER_TIMED_OUT",
+                                        "Group {0} was not handed over",
+                                        requested.group())));
+            }
+        });
     }
 
     /**

@@ -49,9 +49,8 @@ final class ConfigurationClient implements ConfigurationDocument {
                 expectedRevision,
                 current -> {
                     Map<String, String> values = new TreeMap<>(current.values());
-                    changes.forEach(
-                            (key, value) ->
-                                    values.compute(key, (sameKey, old) -> value.orElse(null)));
+                    changes.forEach((key, value) ->
+                            values.compute(key, (sameKey, old) -> value.orElse(null)));
                     return command(expectedRevision, author, Revision.NONE, values);
                 });
     }
@@ -67,11 +66,8 @@ final class ConfigurationClient implements ConfigurationDocument {
                                 author,
                                 toRevision,
                                 current.valuesAt(toRevision)
-                                        .orElseThrow(
-                                                () ->
-                                                        refused(
-                                                                ControllerErrors.noRevision(
-                                                                        toRevision)))));
+                                        .orElseThrow(() ->
+                                                refused(ControllerErrors.noRevision(toRevision)))));
     }
 
     private ReplaceConfiguration command(
@@ -88,19 +84,18 @@ final class ConfigurationClient implements ConfigurationDocument {
     private CompletionStage<Outcome> replace(
             long expectedRevision, Function<Configuration, ReplaceConfiguration> draft) {
         return admin.view()
-                .thenCompose(
-                        view -> {
-                            Configuration current = view.state().configuration();
-                            if (current.revision() != expectedRevision) {
-                                return completed(new Outcome.Conflict(current));
-                            }
-                            ReplaceConfiguration command = draft.apply(current);
-                            if (command.values().equals(current.values())) {
-                                return completed(new Outcome.Applied(current));
-                            }
-                            check(command, view.state());
-                            return submit(command);
-                        });
+                .thenCompose(view -> {
+                    Configuration current = view.state().configuration();
+                    if (current.revision() != expectedRevision) {
+                        return completed(new Outcome.Conflict(current));
+                    }
+                    ReplaceConfiguration command = draft.apply(current);
+                    if (command.values().equals(current.values())) {
+                        return completed(new Outcome.Applied(current));
+                    }
+                    check(command, view.state());
+                    return submit(command);
+                });
     }
 
     private static CompletionStage<Outcome> completed(Outcome outcome) {
@@ -113,15 +108,13 @@ final class ConfigurationClient implements ConfigurationDocument {
      */
     private void check(ReplaceConfiguration command, ControllerState state) {
         Configuration.difference(state.configuration().values(), command.values())
-                .forEach(
-                        (key, change) -> {
-                            if (change.after() != null) {
-                                ConfigurationCatalogue.check(key, change.after(), state);
-                                ConfigurationCatalogue.checkLevel(
-                                        key, node.environment().features());
-                                checkNotRemoved(key, command.values(), state.topology());
-                            }
-                        });
+                .forEach((key, change) -> {
+                    if (change.after() != null) {
+                        ConfigurationCatalogue.check(key, change.after(), state);
+                        ConfigurationCatalogue.checkLevel(key, node.environment().features());
+                        checkNotRemoved(key, command.values(), state.topology());
+                    }
+                });
         GroupOptionRules.check(state, command.values());
         if (state.apply(command).verdict() == Verdict.INVALID) {
             throw refused(

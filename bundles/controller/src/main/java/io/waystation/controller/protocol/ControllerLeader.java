@@ -158,12 +158,11 @@ final class ControllerLeader {
      */
     private void configure() {
         options.groups()
-                .forEach(
-                        (name, initialMembers) -> {
-                            if (state.group(name) == null) {
-                                proposeIfValid(new Configure(name, initialMembers));
-                            }
-                        });
+                .forEach((name, initialMembers) -> {
+                    if (state.group(name) == null) {
+                        proposeIfValid(new Configure(name, initialMembers));
+                    }
+                });
         for (GroupRecord group : state.groups().values()) {
             ControllerCommand change = members.nextChange(group, state.configuration());
             if (change != null) {

@@ -70,13 +70,12 @@ final class ElectionObserver {
     RecordElection onElected(
             @Nullable GroupRecord before, GroupRecord now, int agreed, int voters) {
         MastershipEnd end = ends.remove(now.group());
-        boolean isKnown = end != null && before != null && end.version == before.version();
         long electedMs = wallMs.getAsLong();
         return new RecordElection(
                 now.group(),
                 Election.observed(
                         now.term(),
-                        isKnown
+                        end != null && before != null && end.version == before.version()
                                 ? new Times(end.lostMs, end.noticedMs, electedMs, 0)
                                 : new Times(0, 0, electedMs, 0),
                         agreed >= VoterSet.majority(voters)

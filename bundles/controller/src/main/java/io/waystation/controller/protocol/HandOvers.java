@@ -106,11 +106,10 @@ final class HandOvers {
     }
 
     void drainWrites(Runnable transfer) {
-        drain.before(
-                () -> {
-                    pausedNs = node.environment().clock().monotonicNs();
-                    transfer.run();
-                });
+        drain.before(() -> {
+            pausedNs = node.environment().clock().monotonicNs();
+            transfer.run();
+        });
     }
 
     void handOverTo(NodeId successor) {
@@ -121,12 +120,11 @@ final class HandOvers {
         HandOverRequest request =
                 new HandOverRequest(incarnation.group(), expected.version(), successor);
         node.executor()
-                .execute(
-                        () -> {
-                            if (handOver(request, () -> common)) {
-                                history.resigning(Cause.YIELDED);
-                            }
-                        });
+                .execute(() -> {
+                    if (handOver(request, () -> common)) {
+                        history.resigning(Cause.YIELDED);
+                    }
+                });
     }
 
     void resign(List<NodeId> candidates, MasterFault fault) {
@@ -136,12 +134,11 @@ final class HandOvers {
                     case PORT_UNREACHABLE -> Cause.PORT_UNREACHABLE;
                 };
         node.executor()
-                .execute(
-                        () ->
-                                candidates.stream()
-                                        .filter(this::isElectable)
-                                        .findFirst()
-                                        .ifPresent(successor -> resignTo(successor, cause)));
+                .execute(() ->
+                        candidates.stream()
+                                .filter(this::isElectable)
+                                .findFirst()
+                                .ifPresent(successor -> resignTo(successor, cause)));
     }
 
     /** Starts a planned hand-over. A group that elects its own master drains its writes itself. */

@@ -168,13 +168,12 @@ public final class MessageCodec {
                             in.each(each -> new GroupVoteRequest(each.group(), each.number())));
             case VOTE_RESPONSE ->
                     new VoteResponse(
-                            in.each(
-                                    each ->
-                                            new GroupVote(
-                                                    each.group(),
-                                                    each.number(),
-                                                    each.flag(),
-                                                    each.flag())));
+                            in.each(each ->
+                                    new GroupVote(
+                                            each.group(),
+                                            each.number(),
+                                            each.flag(),
+                                            each.flag())));
             case STATE_REQUEST -> new StateRequest(in.number());
             case STATE_RESPONSE -> stateResponse(in);
             case STATE_DELTA_REQUEST -> new StateDeltaRequest(in.number(), keyValuesVersion(in));

@@ -193,35 +193,31 @@ public final class NodeMastership implements MastershipProvider, AutoCloseable {
 
     /** Handles a message from any node, including this one, on the executor. */
     public void receive(NodeId from, Message.ToNode message) {
-        executor.execute(
-                () -> {
-                    switch (message) {
-                        case HeartbeatResponse response -> onHeartbeatResponse(from, response);
-                        case StateResponse stateResponse ->
-                                admin.onStateResponse(from, stateResponse);
-                        case StateDeltaResponse delta -> admin.onStateDeltaResponse(from, delta);
-                        case HandOverRequest handOver -> {
-                            ReplicaMastership replica =
-                                    replicas.getOrDefault(
-                                            handOver.group(), selfElected.get(handOver.group()));
-                            if (replica != null) {
-                                replica.handOver(handOver);
-                            }
-                        }
-                        case VoterSetUpdate voterSetUpdate -> changeVoters(voterSetUpdate.voters());
-                        case PlacementUpdate placementUpdate ->
-                                placements.accept(placementUpdate.placement());
-                        case DesiredStateResponse desiredStateResponse -> {
-                            ReplicaMastership replica =
-                                    selfElected.get(desiredStateResponse.group());
-                            if (replica != null) {
-                                replica.onDesiredState(desiredStateResponse.desiredState());
-                            }
-                        }
-                        case ElectionRecorded recorded ->
-                                unacknowledgedReports.remove(recorded.note());
+        executor.execute(() -> {
+            switch (message) {
+                case HeartbeatResponse response -> onHeartbeatResponse(from, response);
+                case StateResponse stateResponse -> admin.onStateResponse(from, stateResponse);
+                case StateDeltaResponse delta -> admin.onStateDeltaResponse(from, delta);
+                case HandOverRequest handOver -> {
+                    ReplicaMastership replica =
+                            replicas.getOrDefault(
+                                    handOver.group(), selfElected.get(handOver.group()));
+                    if (replica != null) {
+                        replica.handOver(handOver);
                     }
-                });
+                }
+                case VoterSetUpdate voterSetUpdate -> changeVoters(voterSetUpdate.voters());
+                case PlacementUpdate placementUpdate ->
+                        placements.accept(placementUpdate.placement());
+                case DesiredStateResponse desiredStateResponse -> {
+                    ReplicaMastership replica = selfElected.get(desiredStateResponse.group());
+                    if (replica != null) {
+                        replica.onDesiredState(desiredStateResponse.desiredState());
+                    }
+                }
+                case ElectionRecorded recorded -> unacknowledgedReports.remove(recorded.note());
+            }
+        });
     }
 
     private void changeVoters(VoterSet newVoters) {
@@ -234,13 +230,12 @@ public final class NodeMastership implements MastershipProvider, AutoCloseable {
 
     private void onHeartbeatResponse(NodeId voter, HeartbeatResponse response) {
         response.replicas()
-                .forEach(
-                        replicaResponse -> {
-                            ReplicaMastership replica = replicas.get(replicaResponse.group());
-                            if (replica != null) {
-                                replica.onHeartbeatResponse(voter, response, replicaResponse);
-                            }
-                        });
+                .forEach(replicaResponse -> {
+                    ReplicaMastership replica = replicas.get(replicaResponse.group());
+                    if (replica != null) {
+                        replica.onHeartbeatResponse(voter, response, replicaResponse);
+                    }
+                });
     }
 
     @Override
@@ -296,11 +291,10 @@ public final class NodeMastership implements MastershipProvider, AutoCloseable {
      */
     void reportElection(GroupName group, Election election) {
         RecordElection note = new RecordElection(group, election);
-        executor.execute(
-                () -> {
-                    unacknowledgedReports.add(note);
-                    reportElection(note, REPORT_ATTEMPTS);
-                });
+        executor.execute(() -> {
+            unacknowledgedReports.add(note);
+            reportElection(note, REPORT_ATTEMPTS);
+        });
     }
 
     /** Reports why a term began. Voters of earlier releases know only the general causes. */
@@ -356,15 +350,10 @@ public final class NodeMastership implements MastershipProvider, AutoCloseable {
             desiredStateRequestedNs = nowNs;
             selfElected
                     .values()
-                    .forEach(
-                            replica ->
-                                    voters.nodes()
-                                            .forEach(
-                                                    voter ->
-                                                            ports.send(
-                                                                    voter,
-                                                                    replica
-                                                                            .desiredStateRequest())));
+                    .forEach(replica ->
+                            voters.nodes()
+                                    .forEach(voter ->
+                                            ports.send(voter, replica.desiredStateRequest())));
         }
     }
 

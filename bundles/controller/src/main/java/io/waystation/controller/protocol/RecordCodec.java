@@ -119,7 +119,7 @@ public final class RecordCodec {
         return Decoder.decodeFully(
                 bytes,
                 in -> {
-                    int unused = version(in);
+                    int _ = version(in);
                     return ElectionCodec.elections(in);
                 });
     }
@@ -141,7 +141,7 @@ public final class RecordCodec {
         return Decoder.decodeFully(
                 bytes,
                 in -> {
-                    int unused = version(in);
+                    int _ = version(in);
                     return keyValues(in);
                 });
     }
@@ -276,13 +276,10 @@ public final class RecordCodec {
 
     private static Map<String, Change> changes(Decoder in) {
         Map<String, Change> changes = new TreeMap<>();
-        in.each(
-                each ->
-                        changes.put(
-                                each.text(),
-                                new Change(
-                                        each.nullable(Decoder::text),
-                                        each.nullable(Decoder::text))));
+        in.each(each ->
+                changes.put(
+                        each.text(),
+                        new Change(each.nullable(Decoder::text), each.nullable(Decoder::text))));
         return changes;
     }
 

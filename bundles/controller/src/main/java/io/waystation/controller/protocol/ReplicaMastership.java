@@ -102,15 +102,14 @@ final class ReplicaMastership implements Mastership {
     @Override
     public void join(LogEnd end, Consumer<GroupDecision> decisions) {
         node.executor()
-                .execute(
-                        () -> {
-                            Check.that(listener == null, "a replica joins twice");
-                            report = new ReplicaReport(incarnation.identity(), end);
-                            listener = decisions;
-                            if (!hasLeft()) {
-                                node.addReplica(this);
-                            }
-                        });
+                .execute(() -> {
+                    Check.that(listener == null, "a replica joins twice");
+                    report = new ReplicaReport(incarnation.identity(), end);
+                    listener = decisions;
+                    if (!hasLeft()) {
+                        node.addReplica(this);
+                    }
+                });
     }
 
     @Override
@@ -122,12 +121,11 @@ final class ReplicaMastership implements Mastership {
     public void takeOrders(SelfElectedReplica replica) {
         selfElected = replica;
         node.executor()
-                .execute(
-                        () -> {
-                            if (!hasLeft()) {
-                                node.addSelfElectedReplica(this);
-                            }
-                        });
+                .execute(() -> {
+                    if (!hasLeft()) {
+                        node.addSelfElectedReplica(this);
+                    }
+                });
     }
 
     @Override
@@ -141,15 +139,14 @@ final class ReplicaMastership implements Mastership {
                         inSync);
         PendingCommand next = new PendingCommand(command, expected.version(), Long.MAX_VALUE);
         node.executor()
-                .execute(
-                        () -> {
-                            // Heartbeats already resend the pending command.
-                            if (latest != null
-                                    && latest.version() == expected.version()
-                                    && !commands.isPending(next)) {
-                                commands.submit(next);
-                            }
-                        });
+                .execute(() -> {
+                    // Heartbeats already resend the pending command.
+                    if (latest != null
+                            && latest.version() == expected.version()
+                            && !commands.isPending(next)) {
+                        commands.submit(next);
+                    }
+                });
     }
 
     @Override
@@ -223,14 +220,13 @@ final class ReplicaMastership implements Mastership {
     @Override
     public void changeStrategy(NextEra next) {
         node.executor()
-                .execute(
-                        () ->
-                                node.sendCommand(
-                                        new ChangeStrategy(
-                                                incarnation.group(),
-                                                incarnation.node(),
-                                                latest == null ? 0 : latest.version(),
-                                                next)));
+                .execute(() ->
+                        node.sendCommand(
+                                new ChangeStrategy(
+                                        incarnation.group(),
+                                        incarnation.node(),
+                                        latest == null ? 0 : latest.version(),
+                                        next)));
     }
 
     @Override
@@ -352,11 +348,10 @@ final class ReplicaMastership implements Mastership {
     @Override
     public void updateOwnOptions(Map<String, String> changed) {
         node.executor()
-                .execute(
-                        () -> {
-                            ownOptions.putAll(changed);
-                            applyOptions(documentOptions);
-                        });
+                .execute(() -> {
+                    ownOptions.putAll(changed);
+                    applyOptions(documentOptions);
+                });
     }
 
     private void applyOptions(Map<String, String> document) {

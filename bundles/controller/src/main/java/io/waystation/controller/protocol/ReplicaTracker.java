@@ -86,9 +86,8 @@ final class ReplicaTracker {
         unavailable.values().forEach(nodes -> nodes.remove(node));
         heartbeats
                 .values()
-                .forEach(
-                        byNode ->
-                                byNode.computeIfPresent(node, (key, last) -> last.disconnected()));
+                .forEach(byNode ->
+                        byNode.computeIfPresent(node, (key, last) -> last.disconnected()));
     }
 
     /** Returns the last reported log ends of the reachable replicas. */
@@ -107,12 +106,11 @@ final class ReplicaTracker {
         Map<NodeId, Long> unverified = new TreeMap<>();
         heartbeats
                 .getOrDefault(group.group(), Map.of())
-                .forEach(
-                        (node, last) -> {
-                            if (reachable.containsKey(node) && last.heartbeat().isUnverified()) {
-                                unverified.put(node, last.firstNs());
-                            }
-                        });
+                .forEach((node, last) -> {
+                    if (reachable.containsKey(node) && last.heartbeat().isUnverified()) {
+                        unverified.put(node, last.firstNs());
+                    }
+                });
         return new RecoveryWait.Reports(unverified, Set.copyOf(unavailable(group.group())));
     }
 
@@ -138,15 +136,14 @@ final class ReplicaTracker {
         Map<NodeId, ReplicaHeartbeat> reachable = new TreeMap<>();
         heartbeats
                 .getOrDefault(group.group(), Map.of())
-                .forEach(
-                        (node, last) -> {
-                            boolean isLate = nowNs - last.timeNs() >= REACHABLE_NS;
-                            if (last.isConnected()
-                                    && !isLate
-                                    && group.isRegistered(node, last.heartbeat().incarnation())) {
-                                reachable.put(node, last.heartbeat());
-                            }
-                        });
+                .forEach((node, last) -> {
+                    boolean isLate = nowNs - last.timeNs() >= REACHABLE_NS;
+                    if (last.isConnected()
+                            && !isLate
+                            && group.isRegistered(node, last.heartbeat().incarnation())) {
+                        reachable.put(node, last.heartbeat());
+                    }
+                });
         return reachable;
     }
 
@@ -156,17 +153,15 @@ final class ReplicaTracker {
      */
     List<LastReplicaReport> lastReports(long nowNs) {
         List<LastReplicaReport> reports = new ArrayList<>();
-        heartbeats.forEach(
-                (group, byNode) ->
-                        byNode.forEach(
-                                (node, last) ->
-                                        reports.add(
-                                                new LastReplicaReport(
-                                                        group,
-                                                        node,
-                                                        last.position(),
-                                                        last.limit(),
-                                                        (nowNs - last.timeNs()) / 1_000_000))));
+        heartbeats.forEach((group, byNode) ->
+                byNode.forEach((node, last) ->
+                        reports.add(
+                                new LastReplicaReport(
+                                        group,
+                                        node,
+                                        last.position(),
+                                        last.limit(),
+                                        (nowNs - last.timeNs()) / 1_000_000))));
         return reports;
     }
 }

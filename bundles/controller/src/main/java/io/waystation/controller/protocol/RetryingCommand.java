@@ -88,23 +88,22 @@ final class RetryingCommand<T> {
 
     private void poll() {
         admin.view()
-                .whenComplete(
-                        (view, failure) -> {
-                            Optional<T> known =
-                                    view == null ? Optional.empty() : outcome.apply(view.state());
-                            if (known.isPresent()) {
-                                result.complete(known.get());
-                            } else if (node.environment().clock().monotonicNs() - deadlineNs >= 0) {
-                                result.completeExceptionally(
-                                        new WaystationException(
-                                                Category.RETRY,
-                                                Text.of(
-                                                        "CHANGE_TIMED_OUT",
-                                                        "The change timed out and may still be"
-                                                            + " applied: check before you retry")));
-                            } else {
-                                node.executor().schedule(RETRY_INTERVAL_NS, this::retry);
-                            }
-                        });
+                .whenComplete((view, failure) -> {
+                    Optional<T> known =
+                            view == null ? Optional.empty() : outcome.apply(view.state());
+                    if (known.isPresent()) {
+                        result.complete(known.get());
+                    } else if (node.environment().clock().monotonicNs() - deadlineNs >= 0) {
+                        result.completeExceptionally(
+                                new WaystationException(
+                                        Category.RETRY,
+                                        Text.of(
+                                                "CHANGE_TIMED_OUT",
+                                                "The change timed out and may still be"
+                                                        + " applied: check before you retry")));
+                    } else {
+                        node.executor().schedule(RETRY_INTERVAL_NS, this::retry);
+                    }
+                });
     }
 }

@@ -58,15 +58,14 @@ final class SelfElectedGroups {
         boolean hasMaster =
                 recent.values().stream().anyMatch(each -> !each.request.members().isEmpty());
         List<ReplicaView> views = new ArrayList<>();
-        recent.forEach(
-                (node, last) ->
-                        views.add(
-                                new ReplicaView(
-                                        group,
-                                        node,
-                                        0,
-                                        last.request.effectiveOptions(),
-                                        hasMaster ? LogEnd.EMPTY : last.request.end())));
+        recent.forEach((node, last) ->
+                views.add(
+                        new ReplicaView(
+                                group,
+                                node,
+                                0,
+                                last.request.effectiveOptions(),
+                                hasMaster ? LogEnd.EMPTY : last.request.end())));
         return views;
     }
 

@@ -249,10 +249,9 @@ public final class Voter {
             }
             if (!group.equals(old)) {
                 reported.registrations()
-                        .forEach(
-                                (node, registration) ->
-                                        notices.computeIfAbsent(node, key -> new ArrayList<>())
-                                                .add(decisionNotice(group, registration)));
+                        .forEach((node, registration) ->
+                                notices.computeIfAbsent(node, key -> new ArrayList<>())
+                                        .add(decisionNotice(group, registration)));
             }
         }
         notices.forEach(

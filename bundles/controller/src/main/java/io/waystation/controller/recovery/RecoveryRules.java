@@ -209,13 +209,12 @@ public record RecoveryRules(
     /** Returns a description of what the recovery does to each broker group. */
     public List<GroupPlan> plans() {
         return before.groups().values().stream()
-                .map(
-                        group ->
-                                new GroupPlan(
-                                        group.group(),
-                                        group.options().getOrDefault("strategy", strategy(group)),
-                                        survivors(group),
-                                        loss(group)))
+                .map(group ->
+                        new GroupPlan(
+                                group.group(),
+                                group.options().getOrDefault("strategy", strategy(group)),
+                                survivors(group),
+                                loss(group)))
                 .toList();
     }
 

@@ -119,7 +119,7 @@ final class MetadataLoaderTest {
     }
 
     private static void await(CompletionStage<?> poll) {
-        Object unused = poll.handle((_, _) -> "").toCompletableFuture().join();
+        Object _ = poll.handle((_, _) -> "").toCompletableFuture().join();
     }
 
     @Test

@@ -153,15 +153,14 @@ class ControllerNodeTest {
         CompletableFuture<Boolean> draining = new CompletableFuture<>();
         nodes.replica(master)
                 .mastership()
-                .watchWrites(
-                        () -> {
-                            draining.complete(true);
-                            return true;
-                        });
+                .watchWrites(() -> {
+                    draining.complete(true);
+                    return true;
+                });
         var handOver = nodes.admin().handOver(TestCluster.GROUP, other(master));
         draining.join();
 
-        Outcome unused = nodes.change(0, "a", Map.of(MIN_IN_SYNC, Optional.of("1")));
+        Outcome _ = nodes.change(0, "a", Map.of(MIN_IN_SYNC, Optional.of("1")));
 
         assertEquals(other(master), handOver.toCompletableFuture().join().master());
     }
@@ -207,7 +206,7 @@ class ControllerNodeTest {
         TestReplica replica = nodes.replica(master);
         TestCluster.await(
                 () -> {
-                    boolean unused = replica.mastership().handOver();
+                    boolean _ = replica.mastership().handOver();
                     return !replica.isMaster();
                 },
                 () -> master + " hands over");
@@ -219,7 +218,7 @@ class ControllerNodeTest {
         start(TestCluster.SHORT);
         NodeId drained = nodes.awaitMaster(3);
         String key = Configuration.drainedKey(drained.value());
-        Outcome unused = nodes.change(0, "a", Map.of(key, Optional.of("true")));
+        Outcome _ = nodes.change(0, "a", Map.of(key, Optional.of("true")));
         TestCluster.await(
                 () -> !nodes.awaitMaster(3).equals(drained), () -> drained + " hands over");
         awaitCause(Cause.DRAINED);
@@ -246,11 +245,9 @@ class ControllerNodeTest {
         Map<String, Optional<String>> others = new TreeMap<>();
         ids.stream()
                 .filter(id -> !id.equals(preferred))
-                .forEach(
-                        id ->
-                                others.put(
-                                        Configuration.drainedKey(id.value()), Optional.of("true")));
-        Outcome unused = nodes.change(0, "a", others);
+                .forEach(id ->
+                        others.put(Configuration.drainedKey(id.value()), Optional.of("true")));
+        Outcome _ = nodes.change(0, "a", others);
         nodes.kill(preferred);
         assertNotEquals(preferred, nodes.awaitMaster(2));
         nodes.start(preferred);
@@ -301,7 +298,7 @@ class ControllerNodeTest {
     @Execution(ExecutionMode.CONCURRENT)
     void appliesChangeOnceDespiteControllerLeaderFailure() {
         start(TestCluster.SHORT);
-        Outcome unused = nodes.change(0, "a", Map.of(MIN_IN_SYNC, Optional.of("3")));
+        Outcome _ = nodes.change(0, "a", Map.of(MIN_IN_SYNC, Optional.of("3")));
         nodes.kill(nodes.view().leader());
         Configuration now = nodes.change(1, "b", Map.of(MIN_IN_SYNC, Optional.of("2"))).current();
         assertEquals(Map.of(MIN_IN_SYNC, "2"), now.values());
@@ -346,10 +343,8 @@ class ControllerNodeTest {
                     List<ReplicaView> replicas = nodes.view().replicas();
                     return replicas.size() == nodes.size()
                             && replicas.stream()
-                                    .allMatch(
-                                            replica ->
-                                                    minInSync.equals(
-                                                            replica.options().get("minInSync")));
+                                    .allMatch(replica ->
+                                            minInSync.equals(replica.options().get("minInSync")));
                 },
                 () -> "all replicas apply minInSync " + minInSync + ": " + nodes.view());
     }
@@ -390,7 +385,7 @@ class ControllerNodeTest {
     @Execution(ExecutionMode.CONCURRENT)
     void stateSurvivesRestartOfAllNodes() {
         start(TestCluster.SHORT);
-        Outcome unused = nodes.change(0, "a", Map.of(MIN_IN_SYNC, Optional.of("2")));
+        Outcome _ = nodes.change(0, "a", Map.of(MIN_IN_SYNC, Optional.of("2")));
         nodes.putKeyValue("account.a", "x");
         TestCluster.await(
                 () -> nodes.group().inSync().size() == 3,

@@ -160,7 +160,7 @@ final class TestCluster implements AutoCloseable {
         InetSocketAddress address =
                 new InetSocketAddress(
                         InetAddress.getLoopbackAddress(),
-                        ports.computeIfAbsent(id, unused -> freePort()));
+                        ports.computeIfAbsent(id, _ -> freePort()));
         AtomicReference<@Nullable TcpTransport> started = new AtomicReference<>();
         await(
                 () -> {
@@ -227,7 +227,7 @@ final class TestCluster implements AutoCloseable {
     VoterSet setVoters(NodeId... desired) {
         String names = Stream.of(desired).map(NodeId::value).collect(Collectors.joining("+"));
         long revision = view().state().configuration().revision();
-        Outcome unused = change(revision, "a", Map.of(Configuration.VOTERS, Optional.of(names)));
+        Outcome _ = change(revision, "a", Map.of(Configuration.VOTERS, Optional.of(names)));
         await(
                 () -> view().state().voters().nodes().equals(Set.of(desired)),
                 () -> names + " vote: " + view().state().voters());
@@ -268,7 +268,7 @@ final class TestCluster implements AutoCloseable {
         await(
                 () -> {
                     if (!desired.equals(awaitMaster(3))) {
-                        GroupRecord unused = handOver(desired);
+                        GroupRecord _ = handOver(desired);
                     }
                     return desired.equals(awaitMaster(3));
                 },

@@ -112,7 +112,7 @@ final class VoterDiskTest {
             })
     void recoversFromAFailedWrite(String method) {
         failingMethod.set(method);
-        var unused = tryPut("during");
+        var _ = tryPut("during");
         TestCluster.await(() -> !method.equals(failingMethod.get()), () -> method + " fails");
         put("after");
         put("later");
@@ -152,14 +152,12 @@ final class VoterDiskTest {
         }
         long fsyncs =
                 RecordingFile.readAllEvents(events).stream()
-                        .filter(
-                                event ->
-                                        event.getStackTrace().getFrames().stream()
-                                                .anyMatch(
-                                                        frame ->
-                                                                frame.getMethod()
-                                                                        .getName()
-                                                                        .equals("appendEntries")))
+                        .filter(event ->
+                                event.getStackTrace().getFrames().stream()
+                                        .anyMatch(frame ->
+                                                frame.getMethod()
+                                                        .getName()
+                                                        .equals("appendEntries")))
                         .count();
         assertTrue(fsyncs >= 3, fsyncs + " fsyncs");
     }

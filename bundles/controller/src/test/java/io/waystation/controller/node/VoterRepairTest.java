@@ -56,7 +56,7 @@ final class VoterRepairTest {
         await(() -> state().voters().nodes().size() == IDS.size(), () -> "three voters");
         await(() -> state().group(TestCluster.GROUP) != null, () -> "the group");
         initialVoters = state().voters();
-        var unused = nodes.change(0, "test", Map.of(RETENTION, Optional.of("720")));
+        var _ = nodes.change(0, "test", Map.of(RETENTION, Optional.of("720")));
     }
 
     @AfterEach
@@ -169,7 +169,7 @@ final class VoterRepairTest {
     void aMajorityThatReturnsAfterARecoveryYields() throws IOException {
         stopUpToDate(N1);
         nodes.putKeyValue("account.late", "only on n2 and n3");
-        QuorumRecovery.Plan unused = new OfflineRecovery().recover(request(N1));
+        QuorumRecovery.Plan _ = new OfflineRecovery().recover(request(N1));
 
         nodes.start(N1);
 
@@ -210,13 +210,10 @@ final class VoterRepairTest {
                     VoterSet now = state().voters();
                     return now.nodes().size() == IDS.size()
                             && replaced.stream()
-                                    .noneMatch(
-                                            node ->
-                                                    now.includes(
-                                                            node,
-                                                            initialVoters
-                                                                    .members()
-                                                                    .getOrDefault(node, 0)));
+                                    .noneMatch(node ->
+                                            now.includes(
+                                                    node,
+                                                    initialVoters.members().getOrDefault(node, 0)));
                 },
                 () -> "new members on " + replaced + ": " + state().voters());
     }

@@ -235,13 +235,12 @@ class CodecTest {
     void heartbeatResponseKeepsItsReleasedFormatUnlessTheLeaseIsExtended() {
         String released = "0502" + "0000000000000007" + "00000000";
         Map.of(0L, released, 1_000_000_000L, released + "000000003b9aca00")
-                .forEach(
-                        (extensionNs, hex) -> {
-                            Message response = new HeartbeatResponse(7, List.of(), extensionNs);
-                            ByteBuffer bytes = ByteBuffer.wrap(HexFormat.of().parseHex(hex));
-                            assertEquals(bytes, MessageCodec.encode(response));
-                            assertEquals(response, MessageCodec.decode(bytes));
-                        });
+                .forEach((extensionNs, hex) -> {
+                    Message response = new HeartbeatResponse(7, List.of(), extensionNs);
+                    ByteBuffer bytes = ByteBuffer.wrap(HexFormat.of().parseHex(hex));
+                    assertEquals(bytes, MessageCodec.encode(response));
+                    assertEquals(response, MessageCodec.decode(bytes));
+                });
     }
 
     @Test

@@ -115,10 +115,8 @@ final class VoterReconfigurationTest implements VoterPorts, Membership {
         members = new RaftMembers(Set.of(SELF, new RaftMember(B, 0), c), Set.of());
         upToDate = Set.of(A, C);
         reconfiguration.applied(new VoterSet(5, Map.of(A, 0, B, 0, C, 0)));
-        nodes().forEach(
-                        node ->
-                                reconfiguration.onMembershipResponse(
-                                        node, new MembershipResponse(0, 5, true)));
+        nodes().forEach(node ->
+                reconfiguration.onMembershipResponse(node, new MembershipResponse(0, 5, true)));
         tick(A, B, C);
 
         reconfiguration.onMembershipResponse(B, new MembershipResponse(7, 0, false));

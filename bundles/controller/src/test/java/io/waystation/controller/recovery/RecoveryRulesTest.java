@@ -33,7 +33,7 @@ final class RecoveryRulesTest {
     private static final LogEnd END = new LogEnd(10, Term.of(0, 0, 1), 1_000);
 
     private static RecoveryRules rules(GroupFixture fixture, String strategy, NodeId... lost) {
-        Verdict unused = fixture.apply(new ChangeVoters(0, Map.of(A, 0, B, 0, C, 0)));
+        Verdict _ = fixture.apply(new ChangeVoters(0, Map.of(A, 0, B, 0, C, 0)));
         return new RecoveryRules(
                 fixture.state(), B, Set.of(lost), Map.of(GROUP, END), Map.of(GROUP, strategy));
     }

@@ -56,10 +56,8 @@ record Availability(ClusterPlan plan) {
         List<ClusterStatus> sites = plan.sites().names().stream().map(status::ofSite).toList();
         String groups =
                 plan.placement().stream()
-                        .filter(
-                                group ->
-                                        !sites.stream()
-                                                .allMatch(site -> condition.test(site, group)))
+                        .filter(group ->
+                                !sites.stream().allMatch(site -> condition.test(site, group)))
                         .map(ClusterPlan.Group::name)
                         .collect(Collectors.joining(", "));
         return groups.isEmpty() ? "" : prefix + groups;

@@ -125,13 +125,12 @@ record ClusterFile(ClusterPlan plan, String secret, List<ClusterNode> nodes, int
         return nodes.stream()
                 .filter(node -> node.name().equals(name))
                 .findFirst()
-                .orElseThrow(
-                        () ->
-                                new ClusterException(
-                                        "No node "
-                                                + name
-                                                + "; expected one of "
-                                                + String.join(", ", plan.nodeNames())));
+                .orElseThrow(() ->
+                        new ClusterException(
+                                "No node "
+                                        + name
+                                        + "; expected one of "
+                                        + String.join(", ", plan.nodeNames())));
     }
 
     ClusterFile with(ClusterNode changed) {
@@ -204,11 +203,8 @@ record ClusterFile(ClusterPlan plan, String secret, List<ClusterNode> nodes, int
                     "broker.groups",
                     joined(
                             plan.placement(node.site()).stream()
-                                    .map(
-                                            group ->
-                                                    group.name()
-                                                            + "@"
-                                                            + String.join("+", group.nodes()))));
+                                    .map(group ->
+                                            group.name() + "@" + String.join("+", group.nodes()))));
         }
         settings.put("broker.strategy", plan.strategy());
         if (plan.strategy().equals("sync") && plan.placement().getFirst().nodes().size() == 1) {

@@ -99,10 +99,9 @@ public record ClusterPlan(
     public List<String> nodeNames() {
         List<String> names = new ArrayList<>();
         sites.names()
-                .forEach(
-                        site ->
-                                IntStream.rangeClosed(1, nodes)
-                                        .forEach(number -> names.add(site + number)));
+                .forEach(site ->
+                        IntStream.rangeClosed(1, nodes)
+                                .forEach(number -> names.add(site + number)));
         if (sites == SiteLayout.TWO_AND_WITNESS) {
             names.add(SiteLayout.WITNESS_NODE);
         }
@@ -123,13 +122,12 @@ public record ClusterPlan(
         int replicasMax = brokers.size() < nodes ? REPLICAS_IN_TWO_ZONES : REPLICAS_MAX;
         int replicas = strategy.equals(SINGLE) ? 1 : Math.min(brokers.size(), replicasMax);
         return IntStream.range(0, groups)
-                .mapToObj(
-                        group ->
-                                new Group(
-                                        "g" + (group + 1),
-                                        IntStream.range(group, group + replicas)
-                                                .mapToObj(i -> brokers.get(i % brokers.size()))
-                                                .toList()))
+                .mapToObj(group ->
+                        new Group(
+                                "g" + (group + 1),
+                                IntStream.range(group, group + replicas)
+                                        .mapToObj(i -> brokers.get(i % brokers.size()))
+                                        .toList()))
                 .toList();
     }
 

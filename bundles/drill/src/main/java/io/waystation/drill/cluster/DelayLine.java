@@ -63,17 +63,15 @@ final class DelayLine implements AutoCloseable {
         try {
             byte[] bytes = read();
             long dueNs = System.nanoTime() + latency.toNanos();
-            inFlight.put(
-                    () -> {
-                        TimeUnit.NANOSECONDS.sleep(dueNs - System.nanoTime());
-                        return bytes;
-                    });
+            inFlight.put(() -> {
+                TimeUnit.NANOSECONDS.sleep(dueNs - System.nanoTime());
+                return bytes;
+            });
             return bytes.length > 0;
         } catch (IOException e) {
-            inFlight.put(
-                    () -> {
-                        throw e;
-                    });
+            inFlight.put(() -> {
+                throw e;
+            });
             return false;
         }
     }

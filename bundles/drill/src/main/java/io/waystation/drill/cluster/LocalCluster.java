@@ -459,7 +459,7 @@ public final class LocalCluster implements AutoCloseable {
                 () -> {
                     try (ApiClient api = file.node(node).api(plan())) {
                         String path = "/broker-groups/" + group + "/hand-over";
-                        JsonNode unused = api.post(path, Map.of("to", node));
+                        JsonNode _ = api.post(path, Map.of("to", node));
                         return "";
                     } catch (ApiException e) {
                         return group + " is not handed over to " + node + ": " + e.getMessage();
@@ -480,7 +480,7 @@ public final class LocalCluster implements AutoCloseable {
                         if (api.get("/balance").isEmpty()) {
                             return "";
                         }
-                        JsonNode unused = api.post("/balance", Map.of());
+                        JsonNode _ = api.post("/balance", Map.of());
                         return "one node was master of more groups than others";
                     } catch (ApiException e) {
                         return "masters are not balanced: " + e.getMessage();

@@ -51,7 +51,7 @@ final class MasterRelay {
 
     /** Waits until the port is open again after a failover, and throws if it cannot be. */
     void awaitOpen() {
-        TcpRelay unused = relay.join();
+        TcpRelay _ = relay.join();
     }
 
     private TcpRelay reopen(Duration timeout) {

@@ -128,7 +128,7 @@ record MessageReset(ApiClient node) {
 
     private void post(String path, Map<String, ?> body) {
         try {
-            JsonNode unused = node.post(path, body);
+            JsonNode _ = node.post(path, body);
         } catch (ApiException e) {
             // A temporary destination ends with its connection, which may close at any time.
             if (!e.isNotFound()) {

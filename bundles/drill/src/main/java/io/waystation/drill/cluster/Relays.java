@@ -69,16 +69,15 @@ final class Relays implements NetworkLinks {
 
     @Override
     public void partition(String node, Collection<String> others, Set<Direction> directions) {
-        relays.forEach(
-                (pair, relay) -> {
-                    if (pair.initiator().equals(node) && others.contains(pair.acceptor())) {
-                        directions.forEach(relay::hold);
-                    } else if (pair.acceptor().equals(node) && others.contains(pair.initiator())) {
-                        // The relay's directions are relative to the connection's initiator. This
-                        // node is the acceptor, so reverse them.
-                        directions.forEach(direction -> relay.hold(direction.opposite()));
-                    }
-                });
+        relays.forEach((pair, relay) -> {
+            if (pair.initiator().equals(node) && others.contains(pair.acceptor())) {
+                directions.forEach(relay::hold);
+            } else if (pair.acceptor().equals(node) && others.contains(pair.initiator())) {
+                // The relay's directions are relative to the connection's initiator. This
+                // node is the acceptor, so reverse them.
+                directions.forEach(direction -> relay.hold(direction.opposite()));
+            }
+        });
     }
 
     @Override

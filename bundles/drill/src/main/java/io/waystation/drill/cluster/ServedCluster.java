@@ -112,15 +112,14 @@ public final class ServedCluster implements AutoCloseable {
         define();
         awaiter.await(timeout, () -> closedPort(firstPort, portCount));
         StringBuilder line = new StringBuilder("nameserver=" + cluster.nameServers());
-        addresses.forEach(
-                (protocol, all) ->
-                        line.append(' ')
-                                .append(protocol)
-                                .append('=')
-                                .append(
-                                        protocol.equals("http")
-                                                ? "http://" + all.getFirst()
-                                                : String.join(";", all)));
+        addresses.forEach((protocol, all) ->
+                line.append(' ')
+                        .append(protocol)
+                        .append('=')
+                        .append(
+                                protocol.equals("http")
+                                        ? "http://" + all.getFirst()
+                                        : String.join(";", all)));
         return line.toString();
     }
 
@@ -128,17 +127,15 @@ public final class ServedCluster implements AutoCloseable {
     private List<String> protocols() {
         Stream<String> optional =
                 Stream.of("openwire", "amqp", "stomp", "http")
-                        .filter(
-                                name ->
-                                        plugins.stream()
-                                                .anyMatch(
-                                                        jar ->
-                                                                jar.getFileName()
-                                                                        .toString()
-                                                                        .startsWith(
-                                                                                "waystation-protocol-"
-                                                                                        + name
-                                                                                        + "-")));
+                        .filter(name ->
+                                plugins.stream()
+                                        .anyMatch(jar ->
+                                                jar.getFileName()
+                                                        .toString()
+                                                        .startsWith(
+                                                                "waystation-protocol-"
+                                                                        + name
+                                                                        + "-")));
         return Stream.concat(Stream.of("grpc"), optional).toList();
     }
 
@@ -181,17 +178,17 @@ public final class ServedCluster implements AutoCloseable {
         }
         try (ApiClient administrator = createAdministrator()) {
             for (Map.Entry<String, String> user : plan.users().entrySet()) {
-                JsonNode unused =
+                JsonNode _ =
                         administrator.post(
                                 "/client-users",
                                 Map.of("accessKey", user.getKey(), "secretKey", user.getValue()));
             }
             Path file = plan.definitions();
             if (file != null) {
-                JsonNode unused = administrator.upload("/definitions", file);
+                JsonNode _ = administrator.upload("/definitions", file);
             }
             if (!plan.users().isEmpty()) {
-                JsonNode unused = administrator.post("/access-control", Map.of("on", true));
+                JsonNode _ = administrator.post("/access-control", Map.of("on", true));
             }
         }
     }
@@ -204,7 +201,7 @@ public final class ServedCluster implements AutoCloseable {
         String password = UUID.randomUUID().toString();
         awaiter.await(timeout, () -> Files.exists(code) ? "" : "there is no setup code");
         try {
-            JsonNode unused =
+            JsonNode _ =
                     api().post(
                                     "/set-up",
                                     Map.of(

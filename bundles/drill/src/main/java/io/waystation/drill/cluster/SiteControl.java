@@ -56,7 +56,7 @@ public final class SiteControl implements AutoCloseable {
     /** Makes a site the primary of all groups. */
     public void switchOver(String site) {
         try (ApiClient api = api(site)) {
-            JsonNode unused = api.post("/dr/switchover", Map.of("to", site));
+            JsonNode _ = api.post("/dr/switchover", Map.of("to", site));
         }
     }
 

@@ -57,12 +57,11 @@ final class SiteRelays implements AutoCloseable {
 
     /** Blocks all traffic between two sites. */
     void partition(String first, String second) {
-        relays.forEach(
-                (route, relay) -> {
-                    if (Set.of(route.fromSite, route.toSite).equals(Set.of(first, second))) {
-                        Stream.of(TcpRelay.Direction.values()).forEach(relay::hold);
-                    }
-                });
+        relays.forEach((route, relay) -> {
+            if (Set.of(route.fromSite, route.toSite).equals(Set.of(first, second))) {
+                Stream.of(TcpRelay.Direction.values()).forEach(relay::hold);
+            }
+        });
     }
 
     void dropConnections() {

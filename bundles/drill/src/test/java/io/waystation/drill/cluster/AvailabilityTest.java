@@ -63,14 +63,13 @@ class AvailabilityTest {
     private static ClusterStatus status(ReplicaStatus... replicas) {
         return new ClusterStatus(
                 Arrays.stream(replicas)
-                        .map(
-                                replica ->
-                                        new NodeStatus(
-                                                replica.node(),
-                                                "running",
-                                                1,
-                                                "127.0.0.1:1",
-                                                List.of(replica)))
+                        .map(replica ->
+                                new NodeStatus(
+                                        replica.node(),
+                                        "running",
+                                        1,
+                                        "127.0.0.1:1",
+                                        List.of(replica)))
                         .toList());
     }
 }

@@ -117,13 +117,12 @@ class ClusterFileTest {
     private ClusterFile cluster(ClusterPlan plan) {
         List<ClusterNode> nodes =
                 plan.nodeNames().stream()
-                        .map(
-                                name ->
-                                        new ClusterNode(
-                                                name,
-                                                directory.resolve(name),
-                                                ClusterNode.LOOPBACK,
-                                                900 + 100 * Integer.parseInt(name.substring(1))))
+                        .map(name ->
+                                new ClusterNode(
+                                        name,
+                                        directory.resolve(name),
+                                        ClusterNode.LOOPBACK,
+                                        900 + 100 * Integer.parseInt(name.substring(1))))
                         .toList();
         return new ClusterFile(plan, "secret-of-this-cluster", nodes);
     }

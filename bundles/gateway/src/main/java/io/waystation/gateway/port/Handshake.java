@@ -62,12 +62,11 @@ final class Handshake extends ByteToMessageDecoder {
         SslHandler handler = new SslHandler(engine);
         handler.setCloseNotifyFlushTimeoutMillis(CLOSE_NOTIFY_MS);
         handler.handshakeFuture()
-                .addListener(
-                        done -> {
-                            if (done.isSuccess()) {
-                                connection.open(engine);
-                            }
-                        });
+                .addListener(done -> {
+                    if (done.isSuccess()) {
+                        connection.open(engine);
+                    }
+                });
         context.pipeline().replace(this, "tls", handler);
         context.channel().config().setAutoRead(true);
     }

@@ -260,12 +260,11 @@ final class PluginConnection extends ChannelDuplexHandler implements ClientConne
      */
     ChannelFuture drain() {
         caller.loop()
-                .execute(
-                        () -> {
-                            isDraining = true;
-                            caller.loop().schedule(this::abort, DRAIN_MS, TimeUnit.MILLISECONDS);
-                            notifyDrain();
-                        });
+                .execute(() -> {
+                    isDraining = true;
+                    caller.loop().schedule(this::abort, DRAIN_MS, TimeUnit.MILLISECONDS);
+                    notifyDrain();
+                });
         return channel.closeFuture();
     }
 

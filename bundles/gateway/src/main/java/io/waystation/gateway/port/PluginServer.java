@@ -94,27 +94,25 @@ final class PluginServer {
         Thread.ofPlatform()
                 .daemon()
                 .name("protocol-" + name + "-stop")
-                .start(
-                        () -> {
-                            try {
-                                List<ChannelFuture> closing =
-                                        connections.stream().map(PluginConnection::drain).toList();
-                                long deadlineNs =
-                                        System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(STOP_MS);
-                                if (!closing.stream()
-                                        .allMatch(
-                                                each ->
-                                                        each.awaitUninterruptibly(
-                                                                deadlineNs - System.nanoTime(),
-                                                                TimeUnit.NANOSECONDS))) {
-                                    LOG.warn("The plugin of protocol {} blocks its threads", name);
-                                }
-                                threads.close();
-                                whenStopped.run();
-                            } finally {
-                                stopped.complete(true);
-                            }
-                        });
+                .start(() -> {
+                    try {
+                        List<ChannelFuture> closing =
+                                connections.stream().map(PluginConnection::drain).toList();
+                        long deadlineNs =
+                                System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(STOP_MS);
+                        if (!closing.stream()
+                                .allMatch(each ->
+                                        each.awaitUninterruptibly(
+                                                deadlineNs - System.nanoTime(),
+                                                TimeUnit.NANOSECONDS))) {
+                            LOG.warn("The plugin of protocol {} blocks its threads", name);
+                        }
+                        threads.close();
+                        whenStopped.run();
+                    } finally {
+                        stopped.complete(true);
+                    }
+                });
     }
 
     /** Waits for the end of {@link #stop}, whose steps all have timeouts. */

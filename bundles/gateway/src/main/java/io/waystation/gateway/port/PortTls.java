@@ -73,17 +73,16 @@ public final class PortTls {
                 hasCertificate
                         ? CompletableFuture.completedFuture(requesting.orElseGet(node::context))
                         : selfSigned();
-        return context.thenApply(
-                ready -> {
-                    SSLEngine engine = ready.createSSLEngine();
-                    engine.setUseClientMode(false);
-                    SSLParameters parameters = engine.getSSLParameters();
-                    parameters.setProtocols(VERSIONS);
-                    parameters.setWantClientAuth(requesting.isPresent());
-                    parameters.setApplicationProtocols(applicationProtocols.toArray(String[]::new));
-                    engine.setSSLParameters(parameters);
-                    return engine;
-                });
+        return context.thenApply(ready -> {
+            SSLEngine engine = ready.createSSLEngine();
+            engine.setUseClientMode(false);
+            SSLParameters parameters = engine.getSSLParameters();
+            parameters.setProtocols(VERSIONS);
+            parameters.setWantClientAuth(requesting.isPresent());
+            parameters.setApplicationProtocols(applicationProtocols.toArray(String[]::new));
+            engine.setSSLParameters(parameters);
+            return engine;
+        });
     }
 
     private synchronized CompletableFuture<SSLContext> selfSigned() {
@@ -96,11 +95,10 @@ public final class PortTls {
                                                     .daemon()
                                                     .name("protocol-certificate")
                                                     .start(task))
-                            .thenApply(
-                                    identity ->
-                                            TlsContexts.create(
-                                                    () -> Optional.of(identity),
-                                                    List::<java.security.cert.X509Certificate>of));
+                            .thenApply(identity ->
+                                    TlsContexts.create(
+                                            () -> Optional.of(identity),
+                                            List::<java.security.cert.X509Certificate>of));
         }
         return selfSigned;
     }

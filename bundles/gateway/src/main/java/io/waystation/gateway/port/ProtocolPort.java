@@ -27,7 +27,7 @@ import java.util.concurrent.TimeUnit;
  * The listening socket of one protocol, which follows the installed plugins and the operator's
  * choice. Thread-safe; only {@link #remove} and {@link #close} block.
  */
-@SuppressWarnings("FutureReturnValueIgnored")
+@SuppressWarnings({"FutureReturnValueIgnored", "ReferenceEquality"})
 final class ProtocolPort {
     private static final Logger LOG = LoggerFactory.getLogger(ProtocolPort.class);
 

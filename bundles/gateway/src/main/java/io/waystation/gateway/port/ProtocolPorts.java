@@ -95,16 +95,10 @@ public final class ProtocolPorts implements OpenConnections, AutoCloseable {
     public List<OpenConnection> list() {
         long nowNs = System.nanoTime();
         List<OpenConnection> all = new ArrayList<>();
-        ports.forEach(
-                (name, port) ->
-                        port.open()
-                                .forEach(
-                                        each ->
-                                                all.add(
-                                                        each.describe(
-                                                                name,
-                                                                setup.node().zones(),
-                                                                nowNs))));
+        ports.forEach((name, port) ->
+                port.open()
+                        .forEach(
+                                each -> all.add(each.describe(name, setup.node().zones(), nowNs))));
         return all;
     }
 

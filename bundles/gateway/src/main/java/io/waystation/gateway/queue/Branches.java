@@ -27,11 +27,10 @@ record Branches(Calls calls) implements QueueBranches {
                         calls.link
                                 .call(JmsOperation.XA_START, withToken(branch))
                                 .thenAccept(_ -> {})
-                                .exceptionallyCompose(
-                                        thrown ->
-                                                Refusals.is(JmsError.XID_DUPLICATE, thrown)
-                                                        ? CompletableFuture.completedFuture(null)
-                                                        : CompletableFuture.failedFuture(thrown)));
+                                .exceptionallyCompose(thrown ->
+                                        Refusals.is(JmsError.XID_DUPLICATE, thrown)
+                                                ? CompletableFuture.completedFuture(null)
+                                                : CompletableFuture.failedFuture(thrown)));
     }
 
     @Override
@@ -64,11 +63,10 @@ record Branches(Calls calls) implements QueueBranches {
                 () ->
                         calls.link
                                 .call(JmsOperation.XA_RECOVER, new JmsFields())
-                                .thenApply(
-                                        response ->
-                                                response.get(JmsField.ITEMS).stream()
-                                                        .map(item -> decode(item.get(JmsField.XID)))
-                                                        .toList()));
+                                .thenApply(response ->
+                                        response.get(JmsField.ITEMS).stream()
+                                                .map(item -> decode(item.get(JmsField.XID)))
+                                                .toList()));
     }
 
     /** Returns an empty array for an id that is too long, which the master refuses. */

@@ -60,11 +60,10 @@ record Browsing(Calls calls, Inbox inbox) {
                                         .with(JmsField.DESTINATION, queue)
                                         .with(JmsField.CURSOR, item.get(JmsField.CURSOR)))
                 .thenApply(whole -> List.of(browsed(item, whole)))
-                .exceptionallyCompose(
-                        thrown ->
-                                Refusals.is(JmsError.MESSAGE_GONE, thrown)
-                                        ? CompletableFuture.completedFuture(List.of())
-                                        : CompletableFuture.failedFuture(thrown));
+                .exceptionallyCompose(thrown ->
+                        Refusals.is(JmsError.MESSAGE_GONE, thrown)
+                                ? CompletableFuture.completedFuture(List.of())
+                                : CompletableFuture.failedFuture(thrown));
     }
 
     private static QueueDelivery browsed(JmsFields item, JmsFields envelope) {

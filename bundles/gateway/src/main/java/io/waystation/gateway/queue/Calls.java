@@ -60,21 +60,20 @@ final class Calls {
         caller.meter().countRequest();
         CompletableFuture<T> result = new CompletableFuture<>();
         start(call)
-                .whenComplete(
-                        (value, thrown) -> {
-                            QueueException refusal = thrown == null ? null : Refusals.of(thrown);
-                            if (refusal != null) {
-                                caller.counts().failed(Refusals.labelOf(refusal));
-                            }
-                            if (isAbandoned) {
-                                return;
-                            }
-                            if (refusal == null) {
-                                result.complete(value);
-                            } else {
-                                result.completeExceptionally(refusal);
-                            }
-                        });
+                .whenComplete((value, thrown) -> {
+                    QueueException refusal = thrown == null ? null : Refusals.of(thrown);
+                    if (refusal != null) {
+                        caller.counts().failed(Refusals.labelOf(refusal));
+                    }
+                    if (isAbandoned) {
+                        return;
+                    }
+                    if (refusal == null) {
+                        result.complete(value);
+                    } else {
+                        result.completeExceptionally(refusal);
+                    }
+                });
         return result;
     }
 
@@ -88,19 +87,18 @@ final class Calls {
     <T> CompletableFuture<T> finishFirst(CompletableFuture<T> call) {
         unfinished++;
         CompletableFuture<T> reported = new CompletableFuture<>();
-        call.whenComplete(
-                (value, thrown) -> {
-                    if (thrown == null) {
-                        reported.complete(value);
-                    } else {
-                        reported.completeExceptionally(thrown);
-                    }
-                    if (--unfinished == 0 && !onIdle.isEmpty()) {
-                        List<Runnable> due = List.copyOf(onIdle);
-                        onIdle.clear();
-                        due.forEach(Runnable::run);
-                    }
-                });
+        call.whenComplete((value, thrown) -> {
+            if (thrown == null) {
+                reported.complete(value);
+            } else {
+                reported.completeExceptionally(thrown);
+            }
+            if (--unfinished == 0 && !onIdle.isEmpty()) {
+                List<Runnable> due = List.copyOf(onIdle);
+                onIdle.clear();
+                due.forEach(Runnable::run);
+            }
+        });
         return reported;
     }
 
@@ -136,24 +134,18 @@ final class Calls {
         }
         long waitedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
         link.call(operation, fields.with(JmsField.BLOCKED_MS, waitedMs))
-                .whenComplete(
-                        (response, thrown) -> {
-                            if (thrown == null) {
-                                result.complete(response);
-                            } else if (Refusals.is(JmsError.BLOCKED, thrown)) {
-                                link.after(
-                                        Math.clamp(
-                                                waitedMs / 10,
-                                                BLOCKED_PAUSE_MS_MIN,
-                                                BLOCKED_PAUSE_MS_MAX),
-                                        () ->
-                                                attempt(
-                                                        operation, fields, isWanted, startNs,
-                                                        result));
-                            } else {
-                                result.completeExceptionally(thrown);
-                            }
-                        });
+                .whenComplete((response, thrown) -> {
+                    if (thrown == null) {
+                        result.complete(response);
+                    } else if (Refusals.is(JmsError.BLOCKED, thrown)) {
+                        link.after(
+                                Math.clamp(
+                                        waitedMs / 10, BLOCKED_PAUSE_MS_MIN, BLOCKED_PAUSE_MS_MAX),
+                                () -> attempt(operation, fields, isWanted, startNs, result));
+                    } else {
+                        result.completeExceptionally(thrown);
+                    }
+                });
     }
 
     /**

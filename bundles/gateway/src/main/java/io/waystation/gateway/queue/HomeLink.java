@@ -27,7 +27,7 @@ import java.util.concurrent.TimeUnit;
  * unanswered requests, so that each takes effect once; {@code io.waystation.wire.jms} describes the
  * protocol.
  */
-@SuppressWarnings("FutureReturnValueIgnored")
+@SuppressWarnings({"FutureReturnValueIgnored", "ReferenceEquality"})
 final class HomeLink {
     private static final long TICK_MS = 250;
     private static final long RETRY_MS = 50;
@@ -225,19 +225,18 @@ final class HomeLink {
         master = address;
         long own = ++attempt;
         access.connect(address, this::onPush)
-                .whenComplete(
-                        (channel, failure) -> {
-                            if (own != attempt) {
-                                if (channel != null) {
-                                    channel.close();
-                                }
-                            } else if (failure != null) {
-                                detach(String.valueOf(failure.getMessage()));
-                            } else {
-                                opening = channel;
-                                handshake(channel);
-                            }
-                        });
+                .whenComplete((channel, failure) -> {
+                    if (own != attempt) {
+                        if (channel != null) {
+                            channel.close();
+                        }
+                    } else if (failure != null) {
+                        detach(String.valueOf(failure.getMessage()));
+                    } else {
+                        opening = channel;
+                        handshake(channel);
+                    }
+                });
     }
 
     private void handshake(RemotingChannel channel) {
@@ -252,17 +251,16 @@ final class HomeLink {
         }
         channel.call(access.introduce(request), SILENCE_MS)
                 .thenApply(HomeLink::decode)
-                .whenComplete(
-                        (response, failure) -> {
-                            if (channel != opening) {
-                                return;
-                            }
-                            if (failure == null) {
-                                attach(channel, response);
-                            } else {
-                                refused(failure.getCause());
-                            }
-                        });
+                .whenComplete((response, failure) -> {
+                    if (channel != opening) {
+                        return;
+                    }
+                    if (failure == null) {
+                        attach(channel, response);
+                    } else {
+                        refused(failure.getCause());
+                    }
+                });
     }
 
     private void refused(@Nullable Throwable cause) {
@@ -299,15 +297,11 @@ final class HomeLink {
             Call call = requests.takeNext();
             channel.call(call.toFrame(), REQUEST_TIMEOUT_MS)
                     .thenApply(HomeLink::decode)
-                    .whenComplete(
-                            (response, failure) -> {
-                                if (channel == socket) {
-                                    onResponse(
-                                            call,
-                                            response,
-                                            failure == null ? null : failure.getCause());
-                                }
-                            });
+                    .whenComplete((response, failure) -> {
+                        if (channel == socket) {
+                            onResponse(call, response, failure == null ? null : failure.getCause());
+                        }
+                    });
         }
     }
 

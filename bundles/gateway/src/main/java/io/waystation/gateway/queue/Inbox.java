@@ -35,12 +35,11 @@ final class Inbox {
     void await(CompletableFuture<?> fetch) {
         if (!fetch.isDone()) {
             isBusy = true;
-            fetch.whenComplete(
-                    (_, _) -> {
-                        isBusy = false;
-                        proceed();
-                        calls.link.throttle();
-                    });
+            fetch.whenComplete((_, _) -> {
+                isBusy = false;
+                proceed();
+                calls.link.throttle();
+            });
         }
     }
 
@@ -85,12 +84,11 @@ final class Inbox {
         }
         return calls.link
                 .call(JmsOperation.READ_CHUNK, source.with(JmsField.INDEX, index))
-                .thenCompose(
-                        response -> {
-                            byte[] chunk = response.get(JmsField.BODY);
-                            System.arraycopy(chunk, 0, body, filled, chunk.length);
-                            return read(source, index + 1, body, filled + chunk.length);
-                        });
+                .thenCompose(response -> {
+                    byte[] chunk = response.get(JmsField.BODY);
+                    System.arraycopy(chunk, 0, body, filled, chunk.length);
+                    return read(source, index + 1, body, filled + chunk.length);
+                });
     }
 
     private void proceed() {

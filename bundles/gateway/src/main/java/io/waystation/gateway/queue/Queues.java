@@ -126,11 +126,9 @@ public final class Queues implements QueueConnection {
                 () ->
                         CompletableFuture.allOf(
                                 Send.targetsOf(address, login.hasVendorSyntax()).stream()
-                                        .map(
-                                                target ->
-                                                        calls.link.call(
-                                                                JmsOperation.CHECK_SEND,
-                                                                naming(target)))
+                                        .map(target ->
+                                                calls.link.call(
+                                                        JmsOperation.CHECK_SEND, naming(target)))
                                         .toArray(CompletableFuture<?>[]::new)));
     }
 
@@ -170,11 +168,10 @@ public final class Queues implements QueueConnection {
                         receivers::remove);
         receivers.put(receiver.number, receiver);
         receiver.opened()
-                .exceptionally(
-                        _ -> {
-                            receivers.remove(receiver.number);
-                            return null;
-                        });
+                .exceptionally(_ -> {
+                    receivers.remove(receiver.number);
+                    return null;
+                });
         return receiver;
     }
 
@@ -246,15 +243,13 @@ public final class Queues implements QueueConnection {
         if (closed == null) {
             CompletableFuture<Void> result = new CompletableFuture<>();
             closed = result;
-            calls.whenIdle(
-                    () ->
-                            calls.link
-                                    .call(JmsOperation.DISCONNECT, new JmsFields())
-                                    .whenComplete(
-                                            (_, _) -> {
-                                                calls.link.end();
-                                                result.complete(null);
-                                            }));
+            calls.whenIdle(() ->
+                    calls.link
+                            .call(JmsOperation.DISCONNECT, new JmsFields())
+                            .whenComplete((_, _) -> {
+                                calls.link.end();
+                                result.complete(null);
+                            }));
         }
         CompletableFuture<Void> result = closed;
         return calls.run("close", () -> result);

@@ -73,11 +73,10 @@ final class Receiver implements QueueConsumer {
                                         .call(
                                                 JmsOperation.OPEN_CONSUMER,
                                                 request.get().with(JmsField.CONSUMER, number))
-                                        .thenAccept(
-                                                _ -> {
-                                                    isOpen = true;
-                                                    flowSoon();
-                                                }));
+                                        .thenAccept(_ -> {
+                                            isOpen = true;
+                                            flowSoon();
+                                        }));
     }
 
     @Override
@@ -135,52 +134,43 @@ final class Receiver implements QueueConsumer {
         credit--;
         bytesCredit -= bytes;
         inboxBytes += bytes;
-        inbox.add(
-                () -> {
-                    inboxBytes -= bytes;
-                    if (!isClosed) {
-                        deliver(item);
-                        if (credit > 0 && bytesCredit + inboxBytes < WINDOW_BYTES / 2) {
-                            flowSoon();
-                        }
-                    }
-                });
+        inbox.add(() -> {
+            inboxBytes -= bytes;
+            if (!isClosed) {
+                deliver(item);
+                if (credit > 0 && bytesCredit + inboxBytes < WINDOW_BYTES / 2) {
+                    flowSoon();
+                }
+            }
+        });
     }
 
     private void deliver(JmsFields item) {
         long id = item.get(JmsField.DELIVERY_ID);
         CompletableFuture<QueueMessage> message =
-                Calls.start(
-                                () ->
-                                        inbox.withBody(
-                                                JmsFields.decode(item.get(JmsField.MESSAGE)),
-                                                () ->
-                                                        new JmsFields()
-                                                                .with(JmsField.DELIVERY_ID, id)))
-                        .thenApply(
-                                envelope ->
-                                        Envelopes.decode(
-                                                envelope, item.get(JmsField.EXPIRATION, 0L)));
+                Calls.start(() ->
+                                inbox.withBody(
+                                        JmsFields.decode(item.get(JmsField.MESSAGE)),
+                                        () -> new JmsFields().with(JmsField.DELIVERY_ID, id)))
+                        .thenApply(envelope ->
+                                Envelopes.decode(envelope, item.get(JmsField.EXPIRATION, 0L)));
         inbox.await(
-                message.whenComplete(
-                        (decoded, thrown) -> {
-                            if (isClosed || calls.isAbandoned()) {
-                                return;
-                            }
-                            if (thrown == null) {
-                                hand(
-                                        new QueueDelivery(
-                                                id, item.get(JmsField.DELIVERY_COUNT), decoded));
-                            } else {
-                                settlements.settle(
-                                        QueueConnection.Outcome.REJECTED,
-                                        String.valueOf(Refusals.of(thrown).getMessage()),
-                                        id);
-                                credit++;
-                                unsent++;
-                                flowSoon();
-                            }
-                        }));
+                message.whenComplete((decoded, thrown) -> {
+                    if (isClosed || calls.isAbandoned()) {
+                        return;
+                    }
+                    if (thrown == null) {
+                        hand(new QueueDelivery(id, item.get(JmsField.DELIVERY_COUNT), decoded));
+                    } else {
+                        settlements.settle(
+                                QueueConnection.Outcome.REJECTED,
+                                String.valueOf(Refusals.of(thrown).getMessage()),
+                                id);
+                        credit++;
+                        unsent++;
+                        flowSoon();
+                    }
+                }));
     }
 
     /** A fault of the plugin closes the connection, so that the message is not stuck with it. */
@@ -221,16 +211,15 @@ final class Receiver implements QueueConsumer {
                         .with(JmsField.DRAIN, drains ? true : null);
         calls.link
                 .call(JmsOperation.FLOW, request)
-                .whenComplete(
-                        (_, thrown) -> {
-                            if (thrown != null) {
-                                inbox.add(() -> refuse(thrown));
-                            } else if (drains) {
-                                drain = Drain.ANSWERED;
-                                boolean wasCutShort = bytesCredit <= 0;
-                                inbox.add(() -> endDrain(wasCutShort));
-                            }
-                        });
+                .whenComplete((_, thrown) -> {
+                    if (thrown != null) {
+                        inbox.add(() -> refuse(thrown));
+                    } else if (drains) {
+                        drain = Drain.ANSWERED;
+                        boolean wasCutShort = bytesCredit <= 0;
+                        inbox.add(() -> endDrain(wasCutShort));
+                    }
+                });
     }
 
     private void endDrain(boolean wasCutShort) {

@@ -124,11 +124,10 @@ final class SendLine {
     private void finish(Send send, @Nullable Throwable thrown) {
         // A send with a known token succeeds without taking its uploads.
         if (thrown != null || send.token != null) {
-            send.uploads.forEach(
-                    upload ->
-                            calls.link.call(
-                                    JmsOperation.WRITE_CHUNK,
-                                    new JmsFields().with(JmsField.UPLOAD, upload.number())));
+            send.uploads.forEach(upload ->
+                    calls.link.call(
+                            JmsOperation.WRITE_CHUNK,
+                            new JmsFields().with(JmsField.UPLOAD, upload.number())));
         }
         calls.addUnconfirmed(-send.bytes);
         if (thrown == null) {

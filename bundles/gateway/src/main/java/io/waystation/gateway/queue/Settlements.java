@@ -88,14 +88,13 @@ final class Settlements {
                                     JmsOutcome.DUPLICATE,
                                     request.with(JmsField.REASON, shortened(batch.reason)));
                 };
-        response.whenComplete(
-                (_, thrown) -> {
-                    if (thrown == null) {
-                        batch.committed.complete(null);
-                    } else {
-                        batch.committed.completeExceptionally(thrown);
-                    }
-                });
+        response.whenComplete((_, thrown) -> {
+            if (thrown == null) {
+                batch.committed.complete(null);
+            } else {
+                batch.committed.completeExceptionally(thrown);
+            }
+        });
     }
 
     private CompletableFuture<JmsFields> call(JmsOutcome outcome, JmsFields request) {

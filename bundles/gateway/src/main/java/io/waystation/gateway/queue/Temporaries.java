@@ -49,15 +49,14 @@ final class Temporaries {
         unconfirmed.addAll(known);
         calls.link
                 .call(JmsOperation.WATCH_TEMPORARIES, new JmsFields())
-                .whenComplete(
-                        (_, thrown) -> {
-                            if (thrown == null) {
-                                List.copyOf(unconfirmed).forEach(address -> report(address, false));
-                                result.complete(null);
-                            } else {
-                                result.completeExceptionally(thrown);
-                            }
-                        });
+                .whenComplete((_, thrown) -> {
+                    if (thrown == null) {
+                        List.copyOf(unconfirmed).forEach(address -> report(address, false));
+                        result.complete(null);
+                    } else {
+                        result.completeExceptionally(thrown);
+                    }
+                });
     }
 
     void onPush(JmsFields item) {

@@ -81,17 +81,15 @@ final class Transaction implements QueueTransaction {
         staged += send.envelopes.size();
         CompletableFuture<Void> stored = line.add(send);
         staging =
-                stored.exceptionally(
-                        thrown -> {
-                            fail(Refusals.of(thrown));
-                            return null;
-                        });
+                stored.exceptionally(thrown -> {
+                    fail(Refusals.of(thrown));
+                    return null;
+                });
         // A client that has discarded a send does not expect an error for it.
-        return stored.exceptionallyCompose(
-                thrown ->
-                        isRolledBack
-                                ? CompletableFuture.completedFuture(null)
-                                : CompletableFuture.failedFuture(thrown));
+        return stored.exceptionallyCompose(thrown ->
+                isRolledBack
+                        ? CompletableFuture.completedFuture(null)
+                        : CompletableFuture.failedFuture(thrown));
     }
 
     private Send takeHeld() {
@@ -142,15 +140,11 @@ final class Transaction implements QueueTransaction {
                 name,
                 () ->
                         calls.finishFirst(
-                                staging.thenCompose(
-                                                _ ->
-                                                        failure == null
-                                                                ? calls.callBlocking(
-                                                                        operation,
-                                                                        request,
-                                                                        () -> true)
-                                                                : CompletableFuture.failedFuture(
-                                                                        failure))
+                                staging.thenCompose(_ ->
+                                                failure == null
+                                                        ? calls.callBlocking(
+                                                                operation, request, () -> true)
+                                                        : CompletableFuture.failedFuture(failure))
                                         .thenAccept(_ -> {})
                                         .exceptionallyCompose(
                                                 thrown -> undo(operation, request, thrown))));
@@ -166,18 +160,17 @@ final class Transaction implements QueueTransaction {
         request.with(JmsField.MESSAGES, null).with(JmsField.FAILED, true);
         return calls.link
                 .call(operation == JmsOperation.XA_END ? operation : JmsOperation.ROLLBACK, request)
-                .handle(
-                        (_, refusal) -> {
-                            // The branch may still be active, and could commit without this work.
-                            if (operation == JmsOperation.XA_END
-                                    && (Refusals.is(JmsError.SECURITY, refusal)
-                                            || Refusals.is(JmsError.INTERNAL, refusal))) {
-                                throw Refusals.of(refusal);
-                            }
-                            throw new QueueException(
-                                    QueueException.Reason.ROLLED_BACK,
-                                    "The transaction was rolled back. " + cause.getMessage());
-                        });
+                .handle((_, refusal) -> {
+                    // The branch may still be active, and could commit without this work.
+                    if (operation == JmsOperation.XA_END
+                            && (Refusals.is(JmsError.SECURITY, refusal)
+                                    || Refusals.is(JmsError.INTERNAL, refusal))) {
+                        throw Refusals.of(refusal);
+                    }
+                    throw new QueueException(
+                            QueueException.Reason.ROLLED_BACK,
+                            "The transaction was rolled back. " + cause.getMessage());
+                });
     }
 
     private JmsFields withWork(JmsFields request) {

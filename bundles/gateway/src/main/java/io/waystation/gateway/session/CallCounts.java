@@ -26,26 +26,24 @@ public final class CallCounts {
     /** Returns the counters as metrics of the given protocol. */
     public List<PluginMetric> metrics(String protocol) {
         List<PluginMetric> all = new ArrayList<>();
-        calls.forEach(
-                (operation, count) ->
-                        all.add(
-                                new PluginMetric(
-                                        "protocol_calls_total",
-                                        "Calls that clients of a protocol plugin have made.",
-                                        Map.of("protocol", protocol, "operation", operation),
-                                        count.doubleValue())));
-        failures.forEach(
-                (reason, count) ->
-                        all.add(
-                                new PluginMetric(
-                                        "protocol_failures_total",
-                                        "Calls of a protocol plugin's clients that have failed.",
-                                        Map.of(
-                                                "protocol",
-                                                protocol,
-                                                "reason",
-                                                reason.name().toLowerCase(Locale.ROOT)),
-                                        count.doubleValue())));
+        calls.forEach((operation, count) ->
+                all.add(
+                        new PluginMetric(
+                                "protocol_calls_total",
+                                "Calls that clients of a protocol plugin have made.",
+                                Map.of("protocol", protocol, "operation", operation),
+                                count.doubleValue())));
+        failures.forEach((reason, count) ->
+                all.add(
+                        new PluginMetric(
+                                "protocol_failures_total",
+                                "Calls of a protocol plugin's clients that have failed.",
+                                Map.of(
+                                        "protocol",
+                                        protocol,
+                                        "reason",
+                                        reason.name().toLowerCase(Locale.ROOT)),
+                                count.doubleValue())));
         return all;
     }
 }

@@ -69,11 +69,10 @@ record GroupConsumer(
         }
         List<CompletableFuture<Boolean>> results =
                 receipts.stream()
-                        .map(
-                                receipt ->
-                                        take(topic, receipt)
-                                                .acknowledge(links, deadlineNs)
-                                                .handle(GroupConsumer::wasOpen))
+                        .map(receipt ->
+                                take(topic, receipt)
+                                        .acknowledge(links, deadlineNs)
+                                        .handle(GroupConsumer::wasOpen))
                         .toList();
         return CompletableFuture.allOf(results.toArray(CompletableFuture[]::new))
                 .handle((_, thrown) -> outcomes(results, thrown));
@@ -148,10 +147,9 @@ record GroupConsumer(
         // The renewal proves that the delivery is open, so a stale receipt makes no dead letter.
         return delivery.renew(links, Renewals.LEASE_MS, true, deadlineNs)
                 .thenCompose(_ -> copyOrRelease(delivery, deadlineNs))
-                .thenCompose(
-                        _ ->
-                                delivery.acknowledge(links, deadlineNs)
-                                        .exceptionally(GroupConsumer::unsettled));
+                .thenCompose(_ ->
+                        delivery.acknowledge(links, deadlineNs)
+                                .exceptionally(GroupConsumer::unsettled));
     }
 
     /**
@@ -160,12 +158,11 @@ record GroupConsumer(
      */
     private CompletableFuture<?> copyOrRelease(OpenDelivery delivery, long deadlineNs) {
         return delivery.copyToDeadLetters(links, deadlineNs)
-                .whenComplete(
-                        (_, thrown) -> {
-                            if (thrown != null) {
-                                receives.release(delivery);
-                            }
-                        });
+                .whenComplete((_, thrown) -> {
+                    if (thrown != null) {
+                        receives.release(delivery);
+                    }
+                });
     }
 
     private static Void unsettled(Throwable thrown) {

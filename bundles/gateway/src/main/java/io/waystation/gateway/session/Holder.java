@@ -86,10 +86,8 @@ final class Holder {
         tick();
         long nowNs = System.nanoTime();
         for (Response response :
-                removeIf(
-                        each ->
-                                (isLast || nowNs - each.sentNs > TRANSIT_NS)
-                                        && hasArrived(each, usedNs))) {
+                removeIf(each ->
+                        (isLast || nowNs - each.sentNs > TRANSIT_NS) && hasArrived(each, usedNs))) {
             GroupName master = response.queue.brokerGroup();
             MasterCall.to(
                     links,
@@ -121,15 +119,14 @@ final class Holder {
         long deadlineNs = MasterCall.deadlineNs(TIMEOUT_MS);
         return CompletableFuture.allOf(
                 links.routes().known(topic).keySet().stream()
-                        .map(
-                                master ->
-                                        MasterCall.to(
-                                                        links,
-                                                        master,
-                                                        deadlineNs,
-                                                        () -> request(master, group),
-                                                        _ -> true)
-                                                .exceptionally(_ -> false))
+                        .map(master ->
+                                MasterCall.to(
+                                                links,
+                                                master,
+                                                deadlineNs,
+                                                () -> request(master, group),
+                                                _ -> true)
+                                        .exceptionally(_ -> false))
                         .toArray(CompletableFuture<?>[]::new));
     }
 

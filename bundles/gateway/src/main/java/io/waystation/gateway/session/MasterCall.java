@@ -79,17 +79,16 @@ final class MasterCall<T> {
     /** Decodes a successful response, fails on any other, and releases it. */
     static <T> CompletableFuture<T> succeeded(
             CompletableFuture<RemotingCommand> call, Function<RemotingCommand, T> decoder) {
-        return call.thenApply(
-                response -> {
-                    try {
-                        if (response.code() != ResponseCode.SUCCESS) {
-                            throw Failures.of(response);
-                        }
-                        return decoder.apply(response);
-                    } finally {
-                        response.release();
-                    }
-                });
+        return call.thenApply(response -> {
+            try {
+                if (response.code() != ResponseCode.SUCCESS) {
+                    throw Failures.of(response);
+                }
+                return decoder.apply(response);
+            } finally {
+                response.release();
+            }
+        });
     }
 
     private void start() {
@@ -98,14 +97,13 @@ final class MasterCall<T> {
                 throw new ProtocolException(Reason.UNAVAILABLE, "the client's session has ended");
             }
             attempt.get()
-                    .whenComplete(
-                            (value, thrown) -> {
-                                if (thrown == null) {
-                                    result.complete(value);
-                                } else {
-                                    failed(Failures.of(thrown));
-                                }
-                            });
+                    .whenComplete((value, thrown) -> {
+                        if (thrown == null) {
+                            result.complete(value);
+                        } else {
+                            failed(Failures.of(thrown));
+                        }
+                    });
         } catch (RuntimeException e) {
             failed(Failures.of(e));
         }

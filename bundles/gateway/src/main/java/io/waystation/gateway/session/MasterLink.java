@@ -90,18 +90,16 @@ final class MasterLink {
 
     /** Sends a request once connected. The caller must release the response. */
     CompletableFuture<RemotingCommand> call(Supplier<RemotingCommand> request, long deadlineNs) {
-        return opened.thenCompose(
-                connection -> {
-                    long nowNs = System.nanoTime();
-                    if (!connection.isOpen() || deadlineNs - nowNs <= 0) {
-                        throw new ProtocolException(
-                                Reason.UNAVAILABLE,
-                                "the master of broker group " + group + " was not reached in time");
-                    }
-                    report(nowNs);
-                    return connection.call(
-                            request.get(), Math.ceilDiv(deadlineNs - nowNs, 1_000_000));
-                });
+        return opened.thenCompose(connection -> {
+            long nowNs = System.nanoTime();
+            if (!connection.isOpen() || deadlineNs - nowNs <= 0) {
+                throw new ProtocolException(
+                        Reason.UNAVAILABLE,
+                        "the master of broker group " + group + " was not reached in time");
+            }
+            report(nowNs);
+            return connection.call(request.get(), Math.ceilDiv(deadlineNs - nowNs, 1_000_000));
+        });
     }
 
     /** Tells the master the client's groups, if they have changed or a heartbeat is due. */

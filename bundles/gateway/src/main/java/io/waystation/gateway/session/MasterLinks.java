@@ -97,7 +97,7 @@ final class MasterLinks {
         for (String topic : membership.checkTopics()) {
             for (GroupName group : routes.known(topic).keySet()) {
                 if (!isClosed && !links.containsKey(group) && routes.master(group) != null) {
-                    MasterLink unused = to(group);
+                    MasterLink _ = to(group);
                 }
             }
         }

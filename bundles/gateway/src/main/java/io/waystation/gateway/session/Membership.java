@@ -164,18 +164,16 @@ final class Membership {
     /** Returns the client's consumer groups with their subscriptions. */
     List<ConsumerData> consumerGroups() {
         Map<String, List<SubscriptionData>> byGroup = new LinkedHashMap<>();
-        subscriptions.forEach(
-                (key, each) ->
-                        byGroup.computeIfAbsent(key.group, _ -> new ArrayList<>()).add(each.data));
+        subscriptions.forEach((key, each) ->
+                byGroup.computeIfAbsent(key.group, _ -> new ArrayList<>()).add(each.data));
         return byGroup.entrySet().stream()
-                .map(
-                        each ->
-                                new ConsumerData(
-                                        each.getKey(),
-                                        "CONSUME_POP",
-                                        "CLUSTERING",
-                                        "CONSUME_FROM_LAST_OFFSET",
-                                        each.getValue()))
+                .map(each ->
+                        new ConsumerData(
+                                each.getKey(),
+                                "CONSUME_POP",
+                                "CLUSTERING",
+                                "CONSUME_FROM_LAST_OFFSET",
+                                each.getValue()))
                 .toList();
     }
 }

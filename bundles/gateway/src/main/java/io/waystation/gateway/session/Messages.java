@@ -42,14 +42,12 @@ final class Messages {
 
         PropertiesWriter writer = new PropertiesWriter();
         message.properties()
-                .forEach(
-                        (name, value) -> {
-                            if (PropertyName.isReserved(name) && !SETTABLE.contains(name)) {
-                                throw Failures.invalid(
-                                        "the property name " + name + " is reserved");
-                            }
-                            put(writer, name, value);
-                        });
+                .forEach((name, value) -> {
+                    if (PropertyName.isReserved(name) && !SETTABLE.contains(name)) {
+                        throw Failures.invalid("the property name " + name + " is reserved");
+                    }
+                    put(writer, name, value);
+                });
         putIfSet(writer, PropertyName.UNIQ_KEY, message.id());
         putIfSet(writer, PropertyName.TAGS, message.tag());
         putIfSet(writer, PropertyName.KEYS, String.join(" ", message.keys()));

@@ -30,10 +30,8 @@ record Receipt(
 
     static Receipt decode(String text) {
         return parse(text)
-                .orElseThrow(
-                        () ->
-                                new ProtocolException(
-                                        Reason.RECEIPT_INVALID, "this is not a receipt"));
+                .orElseThrow(() ->
+                        new ProtocolException(Reason.RECEIPT_INVALID, "this is not a receipt"));
     }
 
     static Optional<Receipt> parse(String text) {

@@ -193,22 +193,19 @@ final class Receives {
             }
             link = links.to(brokerGroup);
             return link.call(() -> command(policy, subscription), deadlineNs)
-                    .thenApply(
-                            response -> {
-                                try {
-                                    skipped +=
-                                            response.optionalLong(
-                                                    WaystationRequestCode.FILTERED_FIELD, 0);
-                                    return switch (response.code()) {
-                                        case ResponseCode.SUCCESS ->
-                                                deliveries(response, subscription);
-                                        case ResponseCode.POLLING_TIMEOUT -> List.of();
-                                        default -> throw Failures.of(response);
-                                    };
-                                } finally {
-                                    response.release();
-                                }
-                            });
+                    .thenApply(response -> {
+                        try {
+                            skipped +=
+                                    response.optionalLong(WaystationRequestCode.FILTERED_FIELD, 0);
+                            return switch (response.code()) {
+                                case ResponseCode.SUCCESS -> deliveries(response, subscription);
+                                case ResponseCode.POLLING_TIMEOUT -> List.of();
+                                default -> throw Failures.of(response);
+                            };
+                        } finally {
+                            response.release();
+                        }
+                    });
         }
 
         private RemotingCommand command(GroupPolicy policy, SubscriptionData subscription) {

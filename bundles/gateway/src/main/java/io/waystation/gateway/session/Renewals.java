@@ -105,12 +105,11 @@ final class Renewals {
 
     private void renew(OpenDelivery delivery) {
         delivery.renew(links, LEASE_MS, true, MasterCall.deadlineNs(INTERVAL_MS))
-                .whenComplete(
-                        (_, thrown) -> {
-                            if (thrown != null && !isTemporary(Failures.of(thrown).reason())) {
-                                remove(delivery);
-                            }
-                        });
+                .whenComplete((_, thrown) -> {
+                    if (thrown != null && !isTemporary(Failures.of(thrown).reason())) {
+                        remove(delivery);
+                    }
+                });
     }
 
     private static boolean isTemporary(Reason reason) {

@@ -82,11 +82,9 @@ final class Routes {
         }
         Map<GroupName, TopicRoute> all = new TreeMap<>(existing);
         registry.queues(Names.AUTO_CREATE_TOPIC)
-                .forEach(
-                        (group, template) ->
-                                all.putIfAbsent(
-                                        group,
-                                        existing.values().stream().findFirst().orElse(template)));
+                .forEach((group, template) ->
+                        all.putIfAbsent(
+                                group, existing.values().stream().findFirst().orElse(template)));
         return all;
     }
 
@@ -108,17 +106,14 @@ final class Routes {
         Failures.checkTopic(topic);
         List<TopicQueues> all = new ArrayList<>();
         require(topic)
-                .forEach(
-                        (group, route) ->
-                                all.add(
-                                        new TopicQueues(
-                                                group.value(),
-                                                (route.permissions() & QueueData.PERM_READ) == 0
-                                                        ? 0
-                                                        : route.readQueues(),
-                                                isWritable(group, route)
-                                                        ? route.writeQueues()
-                                                        : 0)));
+                .forEach((group, route) ->
+                        all.add(
+                                new TopicQueues(
+                                        group.value(),
+                                        (route.permissions() & QueueData.PERM_READ) == 0
+                                                ? 0
+                                                : route.readQueues(),
+                                        isWritable(group, route) ? route.writeQueues() : 0)));
         return all;
     }
 

@@ -87,15 +87,14 @@ final class Session implements ClientSession {
         } catch (RuntimeException e) {
             started = CompletableFuture.failedFuture(e);
         }
-        started.whenComplete(
-                (value, thrown) -> {
-                    limit.release();
-                    if (thrown == null) {
-                        result.complete(value);
-                    } else {
-                        fail(result, Failures.of(thrown));
-                    }
-                });
+        started.whenComplete((value, thrown) -> {
+            limit.release();
+            if (thrown == null) {
+                result.complete(value);
+            } else {
+                fail(result, Failures.of(thrown));
+            }
+        });
         return result;
     }
 

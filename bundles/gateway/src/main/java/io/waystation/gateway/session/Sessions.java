@@ -223,16 +223,13 @@ public final class Sessions {
     public Summary summarize() {
         return open.values().stream()
                 .max((one, other) -> Long.signum(one.usedNs() - other.usedNs()))
-                .map(
-                        session -> {
-                            ClientRights user = session.identity().user();
-                            return new Summary(
-                                    session.identity().clientId(),
-                                    user == null ? "" : user.accessKey(),
-                                    session.consumerGroups()
-                                            .limit(OpenConnection.GROUPS_MAX)
-                                            .toList());
-                        })
+                .map(session -> {
+                    ClientRights user = session.identity().user();
+                    return new Summary(
+                            session.identity().clientId(),
+                            user == null ? "" : user.accessKey(),
+                            session.consumerGroups().limit(OpenConnection.GROUPS_MAX).toList());
+                })
                 .orElse(Summary.NONE);
     }
 

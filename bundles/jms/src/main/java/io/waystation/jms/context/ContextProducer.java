@@ -53,11 +53,10 @@ final class ContextProducer implements JMSProducer {
         if (message == null) {
             throw new MessageFormatRuntimeException("The message must not be null");
         }
-        return chain(
-                () -> {
-                    applyTemplate(message);
-                    transmit(destination, message);
-                });
+        return chain(() -> {
+            applyTemplate(message);
+            transmit(destination, message);
+        });
     }
 
     @Override

@@ -159,6 +159,7 @@ public final class DestinationOptions {
         return number;
     }
 
+    @SuppressWarnings("JdkObsolete") // Java 8 has no alternative
     private static String unescape(String name, String value) {
         try {
             return URLDecoder.decode(value, "UTF-8");

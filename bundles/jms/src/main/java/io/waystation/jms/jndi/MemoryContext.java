@@ -85,13 +85,12 @@ public final class MemoryContext implements Context {
             return subcontext;
         }
         return dynamic.apply(prefix + name)
-                .orElseThrow(
-                        () ->
-                                new NameNotFoundException(
-                                        prefix
-                                                + name
-                                                + " is not bound; the bound names are "
-                                                + bindings.keySet()));
+                .orElseThrow(() ->
+                        new NameNotFoundException(
+                                prefix
+                                        + name
+                                        + " is not bound; the bound names are "
+                                        + bindings.keySet()));
     }
 
     @Override

@@ -32,6 +32,7 @@ import javax.jms.JMSException;
  * <p>I/O threads never send requests, because their writes would overtake those that other threads
  * have queued.
  */
+@SuppressWarnings("ReferenceEquality") // identity is meant
 public final class BrokerLink {
 
     /**
@@ -229,12 +230,11 @@ public final class BrokerLink {
         try (Mutex.Hold hold = mutex.hold()) {
             creation = submit(operation, fields);
             resources.put(key, new Resource(creation, fields));
-            creation.whenDone(
-                    () -> {
-                        if (creation.hasFailed()) {
-                            resources.remove(key);
-                        }
-                    });
+            creation.whenDone(() -> {
+                if (creation.hasFailed()) {
+                    resources.remove(key);
+                }
+            });
         }
         creation.await();
     }
@@ -263,14 +263,13 @@ public final class BrokerLink {
             }
             Request request = requests.takeNext();
             channel.call(request.toFrame(), REQUEST_TIMEOUT_MS)
-                    .whenComplete(
-                            (response, error) -> {
-                                if (error == null) {
-                                    onResponse(channel, request, response);
-                                } else {
-                                    detach(channel, String.valueOf(error.getMessage()));
-                                }
-                            });
+                    .whenComplete((response, error) -> {
+                        if (error == null) {
+                            onResponse(channel, request, response);
+                        } else {
+                            detach(channel, String.valueOf(error.getMessage()));
+                        }
+                    });
         }
     }
 

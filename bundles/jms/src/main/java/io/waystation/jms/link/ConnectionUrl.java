@@ -164,6 +164,7 @@ public final class ConnectionUrl {
         }
     }
 
+    @SuppressWarnings("JdkObsolete") // Java 8 has no alternative
     private static String unescape(String name, String value) {
         try {
             // A plus sign is common in generated secrets and does not stand for a space here.

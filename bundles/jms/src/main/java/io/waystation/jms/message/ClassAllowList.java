@@ -85,9 +85,7 @@ public final class ClassAllowList {
                 || names.contains(name)
                 || JDK_TYPES.matcher(name).matches()
                 || names.stream()
-                        .anyMatch(
-                                outer ->
-                                        name.startsWith(outer + '.')
-                                                || name.startsWith(outer + '$'));
+                        .anyMatch(outer ->
+                                name.startsWith(outer + '.') || name.startsWith(outer + '$'));
     }
 }

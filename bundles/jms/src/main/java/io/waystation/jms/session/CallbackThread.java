@@ -36,15 +36,14 @@ final class CallbackThread {
     }
 
     void execute(Runnable callback) {
-        executor.execute(
-                () -> {
-                    running = Thread.currentThread();
-                    try {
-                        callback.run();
-                    } catch (RuntimeException e) {
-                        LOG.warn("An application callback failed", e);
-                    }
-                });
+        executor.execute(() -> {
+            running = Thread.currentThread();
+            try {
+                callback.run();
+            } catch (RuntimeException e) {
+                LOG.warn("An application callback failed", e);
+            }
+        });
     }
 
     boolean isCurrent() {

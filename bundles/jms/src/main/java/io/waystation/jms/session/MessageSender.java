@@ -28,6 +28,7 @@ import javax.jms.Message;
 import javax.jms.MessageFormatException;
 
 /** Sets the headers of a session's outgoing messages, checks their size and sends them. */
+@SuppressWarnings("ReferenceEquality") // identity is meant
 final class MessageSender {
 
     /** Limits the headers of all copies for a composite destination, which share one request. */
@@ -191,10 +192,8 @@ final class MessageSender {
             work.send(copies, false, true).run();
         } catch (JMSException e) {
             // Tell the broker to discard the partial uploads, by sending chunks without a body.
-            uploads.forEach(
-                    upload ->
-                            link.submit(
-                                    JmsOperation.WRITE_CHUNK, upload.with(JmsField.BODY, null)));
+            uploads.forEach(upload ->
+                    link.submit(JmsOperation.WRITE_CHUNK, upload.with(JmsField.BODY, null)));
             throw e;
         }
     }

@@ -202,12 +202,11 @@ final class PrefetchBuffer {
     Request drain() {
         Request request = link.submit(JmsOperation.FLOW, grant().with(JmsField.DRAIN, true));
         isDraining = true;
-        request.whenDone(
-                () -> {
-                    isDraining = false;
-                    clearCredit();
-                    onChange.run();
-                });
+        request.whenDone(() -> {
+            isDraining = false;
+            clearCredit();
+            onChange.run();
+        });
         return request;
     }
 
@@ -221,11 +220,10 @@ final class PrefetchBuffer {
         recallsInFlight++;
         Request request =
                 link.submit(operation, request().with(JmsField.LAST_DELIVERY, lastTakenId));
-        request.whenDone(
-                () -> {
-                    recallsInFlight--;
-                    onChange.run();
-                });
+        request.whenDone(() -> {
+            recallsInFlight--;
+            onChange.run();
+        });
         return request;
     }
 

@@ -103,14 +103,13 @@ final class UnitOfWork {
         staged += count;
         buffered.clear();
         bufferedBytes = 0;
-        request.whenDone(
-                () -> {
-                    if (request.hasFailed()) {
-                        staged -= count;
-                        buffered.addAll(0, earlier);
-                        bufferedBytes += earlierBytes;
-                    }
-                });
+        request.whenDone(() -> {
+            if (request.hasFailed()) {
+                staged -= count;
+                buffered.addAll(0, earlier);
+                bufferedBytes += earlierBytes;
+            }
+        });
         return request;
     }
 

@@ -17,6 +17,7 @@ import javax.jms.Session;
  * Distributes messages to an application server's pool of sessions, which must belong to the same
  * connection. Thread-safe.
  */
+@SuppressWarnings("ReferenceEquality") // identity is meant
 final class WaystationConnectionConsumer implements ConnectionConsumer {
 
     private static final long RETRY_DELAY_MS = 1_000;

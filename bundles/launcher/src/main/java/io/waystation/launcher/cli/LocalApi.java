@@ -54,10 +54,9 @@ public final class LocalApi {
         }
         return NodeState.read(home)
                 .map(state -> state.roles().get(Role.CONSOLE.label()))
-                .orElseThrow(
-                        () ->
-                                new StartException(
-                                        "The node has no HTTP API or is not ready; select"
-                                                + " another node with --console"));
+                .orElseThrow(() ->
+                        new StartException(
+                                "The node has no HTTP API or is not ready; select"
+                                        + " another node with --console"));
     }
 }

@@ -40,15 +40,12 @@ public abstract class RequestCommand extends ConsoleCommand {
 
     /** Returns the fields whose values are sent. */
     public final List<Field> arguments() {
-        return fields().filter(
-                        field ->
-                                isInPath(field)
-                                        || field.isAnnotationPresent(Parameters.class)
-                                        || field.isAnnotationPresent(Option.class))
-                .filter(
-                        field ->
-                                !isDryRun(field)
-                                        && !List.of(request.unsent()).contains(field.getName()))
+        return fields().filter(field ->
+                        isInPath(field)
+                                || field.isAnnotationPresent(Parameters.class)
+                                || field.isAnnotationPresent(Option.class))
+                .filter(field ->
+                        !isDryRun(field) && !List.of(request.unsent()).contains(field.getName()))
                 .toList();
     }
 

@@ -88,11 +88,10 @@ public final class Verbs {
 
     private static Optional<Class<?>> child(Class<?> command, String name) {
         return Stream.of(command.getAnnotation(Command.class).subcommands())
-                .filter(
-                        type ->
-                                type.getAnnotation(Command.class).name().equals(name)
-                                        || List.of(type.getAnnotation(Command.class).aliases())
-                                                .contains(name))
+                .filter(type ->
+                        type.getAnnotation(Command.class).name().equals(name)
+                                || List.of(type.getAnnotation(Command.class).aliases())
+                                        .contains(name))
                 .findFirst();
     }
 }

@@ -68,12 +68,9 @@ public record Settings(
                                         + first.source()));
             }
         }
-        overrides.forEach(
-                (key, value) ->
-                        written.put(
-                                key,
-                                new SettingsFile.Entry(
-                                        key, value.strip(), optionSource(key, value))));
+        overrides.forEach((key, value) ->
+                written.put(
+                        key, new SettingsFile.Entry(key, value.strip(), optionSource(key, value))));
         Settings settings = check(written, home, problems);
         SettingsRules.check(settings, problems);
         if (!problems.isEmpty()) {
@@ -89,11 +86,8 @@ public record Settings(
         Map<String, String> sources = new LinkedHashMap<>();
         Map<String, String> pluginValues = new LinkedHashMap<>();
         SettingsCatalog.of(Scope.NODE)
-                .forEach(
-                        setting ->
-                                values.put(
-                                        setting.key(),
-                                        setting.type().parse(setting.defaultText())));
+                .forEach(setting ->
+                        values.put(setting.key(), setting.type().parse(setting.defaultText())));
         for (SettingsFile.Entry entry : written.values()) {
             if (PluginSettings.ownerOf(entry.key()).isPresent()) {
                 // The plugin validates its own settings, and it may not be installed yet.

@@ -70,7 +70,7 @@ public record SettingsEditor(Home home, Map<String, String> overrides)
             Files.createDirectories(home.etc());
             Files.createFile(home.settings());
         }
-        Map<String, String> unused = apply(changes);
+        Map<String, String> _ = apply(changes);
         confirm(home);
         return preview(Map.of());
     }
@@ -92,13 +92,12 @@ public record SettingsEditor(Home home, Map<String, String> overrides)
         List<Text> conflicts =
                 changes.keySet().stream()
                         .filter(overrides::containsKey)
-                        .map(
-                                key ->
-                                        Text.of(
-                                                        "SETTING_OVERRIDDEN",
-                                                        "{0} is overridden on the command line",
-                                                        key)
-                                                .at(key))
+                        .map(key ->
+                                Text.of(
+                                                "SETTING_OVERRIDDEN",
+                                                "{0} is overridden on the command line",
+                                                key)
+                                        .at(key))
                         .toList();
         if (!conflicts.isEmpty()) {
             throw new InvalidValueException(Text.join("\n", conflicts));

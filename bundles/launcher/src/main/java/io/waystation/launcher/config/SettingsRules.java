@@ -156,9 +156,8 @@ final class SettingsRules {
         try {
             return NetworkInterface.networkInterfaces()
                     .flatMap(NetworkInterface::inetAddresses)
-                    .filter(
-                            address ->
-                                    address instanceof Inet4Address && !address.isLoopbackAddress())
+                    .filter(address ->
+                            address instanceof Inet4Address && !address.isLoopbackAddress())
                     .map(InetAddress::getHostAddress)
                     .findFirst();
         } catch (SocketException e) {

@@ -60,8 +60,7 @@ public final class EmergencyReserve implements AutoCloseable {
     public static EmergencyReserve maintain(Path data) {
         EmergencyReserve reserve = new EmergencyReserve(data);
         reserve.poll();
-        Future<?> unused =
-                reserve.checks.scheduleWithFixedDelay(reserve::poll, 1, 1, TimeUnit.SECONDS);
+        Future<?> _ = reserve.checks.scheduleWithFixedDelay(reserve::poll, 1, 1, TimeUnit.SECONDS);
         return reserve;
     }
 

@@ -75,8 +75,7 @@ record FileImport(ImportPlan plan) {
                             setting,
                             existing,
                             () -> {
-                                Map<String, String> unused =
-                                        editor.apply(Map.of(key, setting.value()));
+                                Map<String, String> _ = editor.apply(Map.of(key, setting.value()));
                             });
         }
     }
@@ -85,13 +84,9 @@ record FileImport(ImportPlan plan) {
         Table table = new Table("result", "kind", "name", "detail");
         plan.report()
                 .rows()
-                .forEach(
-                        row ->
-                                table.row(
-                                        label(row.result()),
-                                        label(row.kind()),
-                                        row.name(),
-                                        row.detail()));
+                .forEach(row ->
+                        table.row(
+                                label(row.result()), label(row.kind()), row.name(), row.detail()));
         return table;
     }
 

@@ -46,7 +46,7 @@ final class CompilerThreads {
                             FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT));
             for (Path thread : compilers) {
                 int id = Integer.parseInt(thread.getFileName().toString());
-                int unused = (int) setPriority.invokeExact(PRIO_PROCESS, id, NICE);
+                int _ = (int) setPriority.invokeExact(PRIO_PROCESS, id, NICE);
             }
         } catch (Throwable e) {
             LOG.debug("Failed to lower the priority of the compiler threads", e);

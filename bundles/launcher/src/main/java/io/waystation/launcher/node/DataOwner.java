@@ -84,11 +84,9 @@ public final class DataOwner {
 
     /** Returns the recorded settings, unless the data is a copy of another node's. */
     Optional<Map<String, String>> recordedFor(Settings settings) {
-        return recorded.filter(
-                values ->
-                        !settings.sources().containsKey(NODE_ID)
-                                || settings.text(NODE_ID)
-                                        .equals(RecordedSettings.text(values, NODE_ID)));
+        return recorded.filter(values ->
+                !settings.sources().containsKey(NODE_ID)
+                        || settings.text(NODE_ID).equals(RecordedSettings.text(values, NODE_ID)));
     }
 
     /**
@@ -128,10 +126,8 @@ public final class DataOwner {
         }
         boolean hasOtherReplicas =
                 settings.list(GROUPS).stream()
-                        .anyMatch(
-                                group ->
-                                        group.contains("+")
-                                                && replicas.contains(group.split("@", 2)[0]));
+                        .anyMatch(group ->
+                                group.contains("+") && replicas.contains(group.split("@", 2)[0]));
         if (hasOtherReplicas && settings.text(STRATEGY).equals("single")) {
             return List.of(STRATEGY);
         }

@@ -26,7 +26,7 @@ record NamedBackups(List<Path> directories, List<Path> bases, String passphrase)
         implements BackupSource {
     @Override
     public List<String> available() {
-        List<BackupOrigin> unused = groups();
+        List<BackupOrigin> _ = groups();
         return List.of(id());
     }
 
@@ -59,10 +59,8 @@ record NamedBackups(List<Path> directories, List<Path> bases, String passphrase)
         Path file = directories.getFirst().resolve(BackupSettings.IN_BACKUP);
         return Optional.of(file)
                 .filter(Files::isRegularFile)
-                .map(
-                        _ ->
-                                StoredBackups.reportingErrors(
-                                        () -> BackupSettings.read(file, passphrase)));
+                .map(_ ->
+                        StoredBackups.reportingErrors(() -> BackupSettings.read(file, passphrase)));
     }
 
     @Override

@@ -271,7 +271,7 @@ public final class Node {
             }
             Runnable exit =
                     () -> {
-                        int unused = stop();
+                        int _ = stop();
                         host.exit(ExitCode.ALREADY_RUNNING);
                     };
             Thread.ofPlatform().name("stop").daemon(false).start(exit);
@@ -339,7 +339,7 @@ public final class Node {
     }
 
     private void stopAndRestart() {
-        int unused = stop();
+        int _ = stop();
         host.restart(
                 home, command, () -> writeState(state.with(NodeState.Phase.STARTING, Map.of())));
     }

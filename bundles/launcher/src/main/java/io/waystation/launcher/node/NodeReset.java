@@ -112,7 +112,7 @@ public record NodeReset(Home home) {
         Map<String, String> removed = SettingsFile.values(home.settings());
         removed.keySet().removeIf(SHARED_SETTING.asMatchPredicate().negate());
         removed.replaceAll((_, _) -> "");
-        Settings unused = new SettingsEditor(home, Map.of()).applyWithoutFallback(removed);
+        Settings _ = new SettingsEditor(home, Map.of()).applyWithoutFallback(removed);
         DurableFiles.delete(new RecordedSettings(home).file());
         DurableFiles.delete(KeyRing.outside(home.data(), ClusterSecret.FILE));
     }

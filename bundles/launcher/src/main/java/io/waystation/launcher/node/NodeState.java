@@ -112,12 +112,8 @@ public record NodeState(
     private boolean isSameProcess(ProcessHandle process) {
         return process.info()
                 .startInstant()
-                .map(
-                        start ->
-                                Duration.between(start, started)
-                                                .abs()
-                                                .compareTo(START_TIME_TOLERANCE)
-                                        <= 0)
+                .map(start ->
+                        Duration.between(start, started).abs().compareTo(START_TIME_TOLERANCE) <= 0)
                 .orElse(true);
     }
 

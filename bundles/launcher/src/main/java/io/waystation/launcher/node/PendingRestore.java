@@ -69,17 +69,16 @@ final class PendingRestore {
                         Map.of(),
                         request.getOrDefault("backup", ""),
                         container)
-                .read(
-                        source -> {
-                            LOG.info("Restoring from {}", source.id());
-                            NativeLibraries.chooseDirectory(container);
-                            try {
-                                List<Restore.Verified> unused =
-                                        restore.run(source, null, Restore.DEFAULT_OFFSET_GAP, null);
-                            } finally {
-                                NativeLibraries.cleanUp();
-                            }
-                        });
+                .read(source -> {
+                    LOG.info("Restoring from {}", source.id());
+                    NativeLibraries.chooseDirectory(container);
+                    try {
+                        List<Restore.Verified> _ =
+                                restore.run(source, null, Restore.DEFAULT_OFFSET_GAP, null);
+                    } finally {
+                        NativeLibraries.cleanUp();
+                    }
+                });
     }
 
     /** Returns whether the broker has yet to replay a restored log, which can take hours. */

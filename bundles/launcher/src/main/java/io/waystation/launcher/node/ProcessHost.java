@@ -26,7 +26,7 @@ public final class ProcessHost implements NodeHost {
     @Override
     public void open(Home home) {
         Logging.configure(home);
-        Thread unused =
+        Thread _ =
                 Thread.ofPlatform()
                         .daemon()
                         .name("compiler-threads")

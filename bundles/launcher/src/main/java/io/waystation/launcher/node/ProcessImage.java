@@ -45,7 +45,7 @@ final class ProcessImage {
             }
             MethodHandle execv =
                     CLibrary.function("execv", FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS));
-            int unused = (int) execv.invokeExact(argv.get(ADDRESS, 0), argv);
+            int _ = (int) execv.invokeExact(argv.get(ADDRESS, 0), argv);
             return new IOException(command.getFirst() + " cannot be executed");
         } catch (IOException e) {
             return e;
@@ -68,7 +68,7 @@ final class ProcessImage {
             for (Path file : files.toList()) {
                 int fd = Integer.parseInt(file.getFileName().toString());
                 if (fd > STANDARD_FD_MAX && !refersTo(file, locked)) {
-                    int unused = (int) fcntl.invokeExact(fd, F_SETFD, FD_CLOEXEC);
+                    int _ = (int) fcntl.invokeExact(fd, F_SETFD, FD_CLOEXEC);
                 }
             }
         }

@@ -50,13 +50,12 @@ record RecordedSettings(Home home) {
     void write(Map<String, String> values) throws IOException {
         StringBuilder text = new StringBuilder();
         new TreeMap<>(values)
-                .forEach(
-                        (key, value) ->
-                                text.append(
-                                        key
-                                                + " = "
-                                                + (SettingsEditor.mayBeSecret(key) ? "" : value)
-                                                + "\n"));
+                .forEach((key, value) ->
+                        text.append(
+                                key
+                                        + " = "
+                                        + (SettingsEditor.mayBeSecret(key) ? "" : value)
+                                        + "\n"));
         DurableFiles.replace(file(), withChecksum(text.toString()));
     }
 

@@ -83,7 +83,7 @@ public record Rejoin(Home home) {
         written.keySet().forEach(key -> next.putIfAbsent(key, ""));
         next.entrySet().removeAll(written.entrySet());
         try {
-            Settings unused = editor().preview(next);
+            Settings _ = editor().preview(next);
         } catch (IllegalArgumentException e) {
             throw new StartException(String.valueOf(e.getMessage()), e);
         }

@@ -168,11 +168,10 @@ public record Restore(Home home, Settings settings, List<RestoredGroup> unlisted
                     parts[0],
                     List.of(parts[1].split("\\+", -1)).contains(settings.text("node.id")));
         }
-        unlisted.forEach(
-                group ->
-                        groups.put(
-                                group.name().value(),
-                                group.members().contains(new NodeId(settings.text("node.id")))));
+        unlisted.forEach(group ->
+                groups.put(
+                        group.name().value(),
+                        group.members().contains(new NodeId(settings.text("node.id")))));
         return groups.isEmpty() ? Map.of(settings.text("broker.group"), true) : groups;
     }
 
@@ -214,11 +213,10 @@ public record Restore(Home home, Settings settings, List<RestoredGroup> unlisted
         Set<String> groups = configuredGroups().keySet();
         Map<String, String> kept = new TreeMap<>(configuration);
         kept.keySet()
-                .removeIf(
-                        key ->
-                                !isClustered()
-                                        || (key.startsWith("group.")
-                                                && !groups.contains(key.split("\\.", 3)[1])));
+                .removeIf(key ->
+                        !isClustered()
+                                || (key.startsWith("group.")
+                                        && !groups.contains(key.split("\\.", 3)[1])));
         return kept;
     }
 

@@ -33,20 +33,18 @@ final class SecuritySettings {
      */
     static Map<String, String> weakened(Map<String, String> before, Map<String, String> after) {
         Map<String, String> stronger = new TreeMap<>();
-        LEVELS.forEach(
-                (key, levels) -> {
-                    if (levels.indexOf(text(after, key)) < levels.indexOf(text(before, key))) {
-                        stronger.put(key, text(before, key));
-                    }
-                });
-        FILES.forEach(
-                (key, parts) -> {
-                    if (text(after, key).isEmpty() && !text(before, key).isEmpty()) {
-                        Stream.concat(Stream.of(key), parts.stream())
-                                .filter(before::containsKey)
-                                .forEach(each -> stronger.put(each, before.getOrDefault(each, "")));
-                    }
-                });
+        LEVELS.forEach((key, levels) -> {
+            if (levels.indexOf(text(after, key)) < levels.indexOf(text(before, key))) {
+                stronger.put(key, text(before, key));
+            }
+        });
+        FILES.forEach((key, parts) -> {
+            if (text(after, key).isEmpty() && !text(before, key).isEmpty()) {
+                Stream.concat(Stream.of(key), parts.stream())
+                        .filter(before::containsKey)
+                        .forEach(each -> stronger.put(each, before.getOrDefault(each, "")));
+            }
+        });
         return stronger;
     }
 }

@@ -46,10 +46,8 @@ record SettingsPreflight(Home home, Settings running, Settings next) {
         return keys.stream()
                 .sorted()
                 .flatMap(key -> SettingsCatalog.find(key).stream())
-                .filter(
-                        each ->
-                                !Objects.deepEquals(
-                                        running.value(each.key()), next.value(each.key())))
+                .filter(each ->
+                        !Objects.deepEquals(running.value(each.key()), next.value(each.key())))
                 .flatMap(setting -> problem(setting).stream())
                 .distinct()
                 .toList();

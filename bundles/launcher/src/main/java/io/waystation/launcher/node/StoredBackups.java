@@ -68,16 +68,15 @@ public record StoredBackups(String location, Map<String, ?> access, String backu
      */
     public void read(
             @Nullable Instant until, List<Path> additional, List<Path> bases, Reader reader) {
-        boolean unused =
-                reportingErrors(
-                        () -> {
-                            try (OfflineBundles bundles = new OfflineBundles(scratch);
-                                    Closeable _ = hold(bundles, additional, bases);
-                                    BackupSource source = open(bundles, until, additional, bases)) {
-                                reader.read(source);
-                                return true;
-                            }
-                        });
+        boolean _ =
+                reportingErrors(() -> {
+                    try (OfflineBundles bundles = new OfflineBundles(scratch);
+                            Closeable _ = hold(bundles, additional, bases);
+                            BackupSource source = open(bundles, until, additional, bases)) {
+                        reader.read(source);
+                        return true;
+                    }
+                });
     }
 
     /** Keeps a node's schedule from deleting the named backups. A target holds its own. */
@@ -86,12 +85,11 @@ public record StoredBackups(String location, Map<String, ?> access, String backu
         List<Path> scheduled =
                 Stream.of(List.of(Path.of(location)), additional, bases)
                         .flatMap(List::stream)
-                        .filter(
-                                path ->
-                                        Files.isDirectory(path)
-                                                && SCHEDULED
-                                                        .matcher(path.toAbsolutePath().toString())
-                                                        .find())
+                        .filter(path ->
+                                Files.isDirectory(path)
+                                        && SCHEDULED
+                                                .matcher(path.toAbsolutePath().toString())
+                                                .find())
                         .toList();
         return scheduled.isEmpty() || isTarget()
                 ? () -> {}
@@ -150,10 +148,8 @@ public record StoredBackups(String location, Map<String, ?> access, String backu
                 directory
                         .resolve("backups")
                         .toFile()
-                        .listFiles(
-                                file ->
-                                        file.isFile()
-                                                && file.getName().matches("[0-9]{8}T[0-9]{6}Z"));
+                        .listFiles(file ->
+                                file.isFile() && file.getName().matches("[0-9]{8}T[0-9]{6}Z"));
         return manifests != null && manifests.length > 0;
     }
 

@@ -21,6 +21,7 @@ import java.util.regex.Pattern;
  * Adapts an SLF4J logger to the OSGi logger interface. It is a dynamic proxy because the interface
  * has five overloads per level, which can all be dispatched by method name and arguments.
  */
+@SuppressWarnings("ReferenceEquality") // identity is meant
 final class BridgedLogger implements InvocationHandler {
 
     /**

@@ -26,10 +26,8 @@ final class BundleStates {
                 context == null
                         ? List.of()
                         : Arrays.stream(context.getBundles())
-                                .filter(
-                                        bundle ->
-                                                bundle.getBundleId() != 0
-                                                        && bundle.getState() == state)
+                                .filter(bundle ->
+                                        bundle.getBundleId() != 0 && bundle.getState() == state)
                                 .map(Bundle::getSymbolicName)
                                 .toList();
         String bundles =
@@ -50,11 +48,10 @@ final class BundleStates {
      */
     private static boolean isStartingOrStoppingBundle(StackTraceElement[] stack) {
         return Arrays.stream(stack)
-                .anyMatch(
-                        frame ->
-                                frame.getClassName().startsWith(FELIX)
-                                        && (frame.getMethodName().equals("stopBundle")
-                                                || frame.getMethodName().equals("startBundle")));
+                .anyMatch(frame ->
+                        frame.getClassName().startsWith(FELIX)
+                                && (frame.getMethodName().equals("stopBundle")
+                                        || frame.getMethodName().equals("startBundle")));
     }
 
     private static String stack(Map.Entry<Thread, StackTraceElement[]> entry) {

@@ -123,17 +123,15 @@ public final class Container {
                 for (String name : SettingText.split(header)) {
                     roles.add(
                             Role.of(name)
-                                    .orElseThrow(
-                                            () ->
-                                                    new StartException(
-                                                            bundle.getLocation()
-                                                                    + ": "
-                                                                    + ROLE_HEADER
-                                                                    + ": "
-                                                                    + name
-                                                                    + " is not one of "
-                                                                    + String.join(
-                                                                            ", ", Role.labels()))));
+                                    .orElseThrow(() ->
+                                            new StartException(
+                                                    bundle.getLocation()
+                                                            + ": "
+                                                            + ROLE_HEADER
+                                                            + ": "
+                                                            + name
+                                                            + " is not one of "
+                                                            + String.join(", ", Role.labels()))));
                 }
             }
         }
@@ -185,13 +183,12 @@ public final class Container {
     public void startPlugins() {
         installed.stream()
                 .filter(bundle -> PLUGIN_WATCHER.equals(bundle.getSymbolicName()))
-                .forEach(
-                        bundle ->
-                                PluginDirectory.register(
-                                        framework.getBundleContext(),
-                                        bundle,
-                                        replacements,
-                                        shippedPlugins));
+                .forEach(bundle ->
+                        PluginDirectory.register(
+                                framework.getBundleContext(),
+                                bundle,
+                                replacements,
+                                shippedPlugins));
         framework.adapt(FrameworkStartLevel.class).setStartLevel(StartLevels.PLUGIN_WATCH);
     }
 

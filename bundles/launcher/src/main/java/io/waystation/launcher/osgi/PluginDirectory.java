@@ -27,6 +27,7 @@ import java.util.Map;
  * <p>It is a dynamic proxy because the installer interface is in the watcher's bundle and not on
  * the launcher's class path. Only the watcher's thread calls it.
  */
+@SuppressWarnings("ReferenceEquality") // identity is meant
 final class PluginDirectory implements InvocationHandler {
 
     private static final Logger LOG = LoggerFactory.getLogger(PluginDirectory.class);
@@ -92,11 +93,8 @@ final class PluginDirectory implements InvocationHandler {
         try {
             return !Files.isSameFile(shipped, file.toPath().resolveSibling("."))
                     && Replacements.jars(shipped).stream()
-                            .anyMatch(
-                                    jar ->
-                                            BundleName.of(jar)
-                                                    .symbolicName()
-                                                    .equals(name.symbolicName()));
+                            .anyMatch(jar ->
+                                    BundleName.of(jar).symbolicName().equals(name.symbolicName()));
         } catch (IOException noDirectory) {
             return false;
         }

@@ -24,7 +24,7 @@ final class Preloader {
         // Resolving takes Felix's global lock, which a second thread could make a starting bundle
         // fail to get. A bundle that cannot be resolved is reported when it starts.
         if (framework.adapt(FrameworkWiring.class).resolveBundles(bundles)) {
-            Thread unused =
+            Thread _ =
                     Thread.ofPlatform()
                             .daemon()
                             .name("preload")
@@ -36,8 +36,7 @@ final class Preloader {
         try {
             String name = bundle.getHeaders().get(HEADER);
             if (name != null) {
-                Class<?> unused =
-                        Class.forName(name, true, bundle.loadClass(name).getClassLoader());
+                Class<?> _ = Class.forName(name, true, bundle.loadClass(name).getClassLoader());
             }
         } catch (ClassNotFoundException | LinkageError | IllegalStateException e) {
             // The component that needs the class fails too, and reports it to the operator.

@@ -72,7 +72,7 @@ public final class Readiness {
 
     /** Runs an action, which must not block, whenever the {@link #endpoints} may have changed. */
     public void onChange(Runnable action) {
-        ServiceListener unused = listen(action);
+        ServiceListener _ = listen(action);
     }
 
     private ServiceListener listen(Runnable action) {
@@ -137,10 +137,8 @@ public final class Readiness {
             if (reference.getProperty(ROLE) instanceof String name
                     && reference.getProperty(ENDPOINT) instanceof String endpoint) {
                 Role.of(name)
-                        .ifPresent(
-                                role ->
-                                        found.computeIfAbsent(role, any -> new TreeSet<>())
-                                                .add(endpoint));
+                        .ifPresent(role ->
+                                found.computeIfAbsent(role, any -> new TreeSet<>()).add(endpoint));
             }
         }
         Map<Role, String> endpoints = new EnumMap<>(Role.class);
@@ -152,12 +150,11 @@ public final class Readiness {
     public List<String> notes() {
         return references().stream()
                 .filter(reference -> reference.getProperty(NOTE) instanceof String)
-                .map(
-                        reference ->
-                                NOTE_PREFIX
-                                        + reference.getProperty(ROLE)
-                                        + ": "
-                                        + reference.getProperty(NOTE))
+                .map(reference ->
+                        NOTE_PREFIX
+                                + reference.getProperty(ROLE)
+                                + ": "
+                                + reference.getProperty(NOTE))
                 .toList();
     }
 

@@ -112,12 +112,11 @@ public final class SettingsPublisher {
         pluginValues = settings.pluginValues();
         Map<String, Map<String, Object>> byPlugin = new HashMap<>();
         settings.pluginValues()
-                .forEach(
-                        (key, value) ->
-                                byPlugin.computeIfAbsent(
-                                                PluginSettings.ownerOf(key).orElseThrow(),
-                                                _ -> new HashMap<>())
-                                        .put(key, value));
+                .forEach((key, value) ->
+                        byPlugin.computeIfAbsent(
+                                        PluginSettings.ownerOf(key).orElseThrow(),
+                                        _ -> new HashMap<>())
+                                .put(key, value));
         // Keep previously configured plugins in the set, so that a plugin whose last setting was
         // removed is reset to its defaults.
         configuredPlugins.addAll(byPlugin.keySet());

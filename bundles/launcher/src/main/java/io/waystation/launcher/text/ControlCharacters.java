@@ -26,10 +26,8 @@ public final class ControlCharacters {
 
     private static String escape(String text, String lineFeed) {
         return UNSAFE.matcher(text)
-                .replaceAll(
-                        match ->
-                                Matcher.quoteReplacement(
-                                        escape(match.group().charAt(0), lineFeed)));
+                .replaceAll(match ->
+                        Matcher.quoteReplacement(escape(match.group().charAt(0), lineFeed)));
     }
 
     private static String escape(char c, String lineFeed) {

@@ -86,10 +86,8 @@ record Binder(boolean isLenient) {
         String name = parameter.getName();
         List<JsonNode> found =
                 object.propertyStream()
-                        .filter(
-                                field ->
-                                        field.getKey().equalsIgnoreCase(name)
-                                                && !field.getValue().isNull())
+                        .filter(field ->
+                                field.getKey().equalsIgnoreCase(name) && !field.getValue().isNull())
                         .map(Map.Entry::getValue)
                         .toList();
         if (found.size() > 1) {
@@ -216,11 +214,10 @@ record Binder(boolean isLenient) {
             throw mustBe(name, "an object");
         }
         Map<Object, Object> entries = new LinkedHashMap<>();
-        value.forEachEntry(
-                (key, entry) ->
-                        entries.put(
-                                convert(key, TextNode.valueOf(key), type.getKeyType()),
-                                convert(key, entry, type.getContentType())));
+        value.forEachEntry((key, entry) ->
+                entries.put(
+                        convert(key, TextNode.valueOf(key), type.getKeyType()),
+                        convert(key, entry, type.getContentType())));
         return entries;
     }
 

@@ -152,9 +152,7 @@ public final class HttpApi {
                 && !operator.feature(JmsManagement.class).mayLink()
                 && Json.parseObject(body)
                         .propertyStream()
-                        .anyMatch(
-                                field ->
-                                        field.getKey()
-                                                .equalsIgnoreCase(JmsDestination.ROCKETMQ_TOPIC));
+                        .anyMatch(field ->
+                                field.getKey().equalsIgnoreCase(JmsDestination.ROCKETMQ_TOPIC));
     }
 }

@@ -38,15 +38,11 @@ final class OpenApi {
                                 Option.MAP_VALUES_AS_ADDITIONAL_PROPERTIES,
                                 Option.PLAIN_DEFINITION_KEYS);
         config.forTypesInGeneral()
-                .withCustomDefinitionProvider(
-                        (type, _) ->
-                                type.isInstanceOf(Text.class)
-                                        ? new CustomDefinition(
-                                                Json.MAPPER
-                                                        .createObjectNode()
-                                                        .put("type", "string"),
-                                                true)
-                                        : null);
+                .withCustomDefinitionProvider((type, _) ->
+                        type.isInstanceOf(Text.class)
+                                ? new CustomDefinition(
+                                        Json.MAPPER.createObjectNode().put("type", "string"), true)
+                                : null);
         schemas = new SchemaGenerator(config.build()).buildMultipleSchemaDefinitions();
     }
 
@@ -93,14 +89,13 @@ final class OpenApi {
         }
         if (route.hasFieldsInQuery()) {
             route.fields()
-                    .forEach(
-                            field ->
-                                    parameter(
-                                            parameters,
-                                            "query",
-                                            field.getName(),
-                                            Binder.isRequired(field),
-                                            schema(field)));
+                    .forEach(field ->
+                            parameter(
+                                    parameters,
+                                    "query",
+                                    field.getName(),
+                                    Binder.isRequired(field),
+                                    schema(field)));
         }
         if (route.isPageable()) {
             Page.PARAMETERS.forEach(

@@ -67,10 +67,9 @@ record Route(String verb, List<String> segments, Endpoint endpoint, Method metho
         return verb.equals(requestVerb)
                 && path.size() == segments.size()
                 && IntStream.range(0, path.size())
-                        .allMatch(
-                                i ->
-                                        segments.get(i).startsWith("{")
-                                                || segments.get(i).equals(path.get(i)));
+                        .allMatch(i ->
+                                segments.get(i).startsWith("{")
+                                        || segments.get(i).equals(path.get(i)));
     }
 
     List<String> variables() {
@@ -84,11 +83,10 @@ record Route(String verb, List<String> segments, Endpoint endpoint, Method metho
     List<Parameter> fields() {
         return Stream.of(method.getParameters())
                 .skip(variables().size())
-                .filter(
-                        each ->
-                                !each.isAnnotationPresent(Body.class)
-                                        && each.getType() != OutputStream.class
-                                        && each.getType() != IgnoredFields.class)
+                .filter(each ->
+                        !each.isAnnotationPresent(Body.class)
+                                && each.getType() != OutputStream.class
+                                && each.getType() != IgnoredFields.class)
                 .toList();
     }
 
@@ -142,10 +140,9 @@ record Route(String verb, List<String> segments, Endpoint endpoint, Method metho
         Object result = value;
         if (result instanceof Optional<?> optional) {
             result =
-                    optional.orElseThrow(
-                            () ->
-                                    Reason.NOT_FOUND.because(
-                                            "NO_RESOURCE", "{0} does not exist", request.path()));
+                    optional.orElseThrow(() ->
+                            Reason.NOT_FOUND.because(
+                                    "NO_RESOURCE", "{0} does not exist", request.path()));
         }
         if (isPageable() && result instanceof List<?> all) {
             Page.of(request.query()).send(all, response);

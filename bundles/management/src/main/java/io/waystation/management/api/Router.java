@@ -36,10 +36,8 @@ final class Router {
         return OptionalPlugin.serving(request.path())
                 .filter(plugin -> management.plugins().find(plugin.symbolicName()).isEmpty())
                 .map(management::absenceOf)
-                .orElseGet(
-                        () ->
-                                Reason.NOT_FOUND.because(
-                                        "NO_ROUTE",
-                                        "The API has no such route; see /api/v1/openapi.json"));
+                .orElseGet(() ->
+                        Reason.NOT_FOUND.because(
+                                "NO_ROUTE", "The API has no such route; see /api/v1/openapi.json"));
     }
 }

@@ -141,10 +141,9 @@ public final class BrokerGroups {
 
     private static Stream<MasterChange> masterChanges(ControllerState state) {
         return state.groups().keySet().stream()
-                .flatMap(
-                        group ->
-                                RoleChange.of(state.elections().of(group)).stream()
-                                        .map(change -> new MasterChange(group.value(), change)));
+                .flatMap(group ->
+                        RoleChange.of(state.elections().of(group)).stream()
+                                .map(change -> new MasterChange(group.value(), change)));
     }
 
     /**
@@ -277,10 +276,9 @@ public final class BrokerGroups {
         if (node.isEmpty()) {
             return ReplicaCandidate.choose(group, reading.groups(), known)
                     .map(chosen -> ReplicaChange.adding(group, chosen))
-                    .orElseThrow(
-                            () ->
-                                    Reason.INVALID.because(
-                                            "NO_OTHER_HOST", "No other node can host {0}", name));
+                    .orElseThrow(() ->
+                            Reason.INVALID.because(
+                                    "NO_OTHER_HOST", "No other node can host {0}", name));
         }
         if (!known.contains(node)) {
             throw Rejection.NO_NODE.exception(node);

@@ -132,20 +132,17 @@ public final class Nodes {
                 .filter(HandOver::isPossible)
                 .findFirst()
                 .map(planned -> execute(planned, Election.Cause.OPERATOR))
-                .orElseGet(
-                        () ->
-                                new HandOver(
-                                        group.name(),
-                                        node,
-                                        "",
-                                        Text.of(
-                                                "NO_OTHER_IN_SYNC",
-                                                "no other replica is in sync")));
+                .orElseGet(() ->
+                        new HandOver(
+                                group.name(),
+                                node,
+                                "",
+                                Text.of("NO_OTHER_IN_SYNC", "no other replica is in sync")));
     }
 
     private HandOver execute(HandOver planned, Election.Cause cause) {
         try {
-            BrokerGroup unused = groups.handOver(planned.group(), planned.to(), cause);
+            BrokerGroup _ = groups.handOver(planned.group(), planned.to(), cause);
             return planned;
         } catch (ManagementException e) {
             if (e.reason() == Reason.NOT_ALLOWED || e.reason() == Reason.NOT_SIGNED_IN) {

@@ -33,7 +33,7 @@ record ReplicaCandidate(String node, String zone, long replicas) {
                 .min(
                         Comparator.comparing((ReplicaCandidate place) -> zones.contains(place.zone))
                                 .thenComparing(place -> place.zone.isEmpty())
-                                .thenComparing(ReplicaCandidate::replicas)
+                                .thenComparingLong(ReplicaCandidate::replicas)
                                 .thenComparing(ReplicaCandidate::node))
                 .map(ReplicaCandidate::node);
     }

@@ -103,12 +103,11 @@ public record ReplicaChange(
         }
         boolean isAnyLeft =
                 group.replicas().stream()
-                        .anyMatch(
-                                replica ->
-                                        !replica.node().equals(node)
-                                                && replica.inSync()
-                                                && !replica.inDoubt()
-                                                && replica.state() != Replica.State.SILENT);
+                        .anyMatch(replica ->
+                                !replica.node().equals(node)
+                                        && replica.inSync()
+                                        && !replica.inDoubt()
+                                        && replica.state() != Replica.State.SILENT);
         if (!isAnyLeft) {
             return Text.of(
                     "LAST_IN_SYNC_REPLICA",

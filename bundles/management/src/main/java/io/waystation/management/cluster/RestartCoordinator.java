@@ -131,7 +131,7 @@ public final class RestartCoordinator implements ChannelListener {
     public void restartNow(String node, String who) {
         restart(node, who);
         try {
-            String unused = calls.call(node, SKIP_WAIT, "");
+            String _ = calls.call(node, SKIP_WAIT, "");
         } catch (ManagementException e) {
             // The node may already have stopped, or runs an earlier release, which never waits.
             LOG.info("Node {} did not confirm that it skips its wait: {}", node, e.getMessage());
@@ -192,7 +192,7 @@ public final class RestartCoordinator implements ChannelListener {
 
     @Override
     public void connected(NodeId peer) {
-        boolean unused = send(peer, "");
+        boolean _ = send(peer, "");
     }
 
     @Override

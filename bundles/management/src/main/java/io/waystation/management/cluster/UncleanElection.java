@@ -78,15 +78,14 @@ public record UncleanElection(
                 .filter(replica -> requested.isEmpty() || replica.node().value().equals(requested))
                 .max(Comparator.comparing(ReplicaView::end))
                 .map(candidate -> of(view, record, reported, candidate))
-                .orElseGet(
-                        () ->
-                                refused(
-                                        reported.name(),
-                                        Text.plain(
-                                                "the controller receives heartbeats from no replica"
-                                                        + (requested.isEmpty()
-                                                                ? ""
-                                                                : " on " + requested))));
+                .orElseGet(() ->
+                        refused(
+                                reported.name(),
+                                Text.plain(
+                                        "the controller receives heartbeats from no replica"
+                                                + (requested.isEmpty()
+                                                        ? ""
+                                                        : " on " + requested))));
     }
 
     private static UncleanElection of(

@@ -68,13 +68,12 @@ public final class Voters {
         Set<String> all = new TreeSet<>(voting);
         all.addAll(desired);
         return all.stream()
-                .map(
-                        node ->
-                                new Voter(
-                                        node,
-                                        voting.contains(node),
-                                        desired.contains(node),
-                                        view.leader().value().equals(node)))
+                .map(node ->
+                        new Voter(
+                                node,
+                                voting.contains(node),
+                                desired.contains(node),
+                                view.leader().value().equals(node)))
                 .toList();
     }
 

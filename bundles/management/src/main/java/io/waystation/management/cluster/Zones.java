@@ -107,12 +107,10 @@ public final class Zones {
                     ControllerView view = configuration.view();
                     Map<String, Optional<String>> values = new TreeMap<>();
                     changes(view, zone, desired)
-                            .forEach(
-                                    (name, list) ->
-                                            values.put(
-                                                    Configuration.networksKey(name),
-                                                    Optional.of(
-                                                            Configuration.networksValue(list))));
+                            .forEach((name, list) ->
+                                    values.put(
+                                            Configuration.networksKey(name),
+                                            Optional.of(Configuration.networksValue(list))));
                     configuration.changeFor(view, values);
                     networks.refreshIfPossible();
                 });
@@ -123,16 +121,13 @@ public final class Zones {
         Map<String, List<String>> changes =
                 networks.table(view.state().configuration()).changes(zone, desired);
         try {
-            ZoneNetworks unused = new NetworkTable(changes).networks();
+            ZoneNetworks _ = new NetworkTable(changes).networks();
         } catch (WaystationException e) {
             throw new ManagementException(Reason.INVALID, Text.of(e), e);
         }
-        changes.forEach(
-                (name, list) ->
-                        ClusterConfiguration.check(
-                                view,
-                                Configuration.networksKey(name),
-                                Configuration.networksValue(list)));
+        changes.forEach((name, list) ->
+                ClusterConfiguration.check(
+                        view, Configuration.networksKey(name), Configuration.networksValue(list)));
         return changes;
     }
 }

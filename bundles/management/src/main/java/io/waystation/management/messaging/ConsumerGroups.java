@@ -84,16 +84,15 @@ public final class ConsumerGroups {
                             List<QueueProgress> queues = new ArrayList<>();
                             cluster.admin()
                                     .progress(group)
-                                    .forEach(
-                                            (queue, offset) ->
-                                                    queues.add(
-                                                            new QueueProgress(
-                                                                    queue.topic(),
-                                                                    queue.brokerName(),
-                                                                    queue.queueId(),
-                                                                    offset.consumerOffset(),
-                                                                    offset.brokerOffset(),
-                                                                    offset.lag())));
+                                    .forEach((queue, offset) ->
+                                            queues.add(
+                                                    new QueueProgress(
+                                                            queue.topic(),
+                                                            queue.brokerName(),
+                                                            queue.queueId(),
+                                                            offset.consumerOffset(),
+                                                            offset.brokerOffset(),
+                                                            offset.lag())));
                             return queues;
                         });
     }
@@ -235,12 +234,9 @@ public final class ConsumerGroups {
         Settings<SubscriptionGroupConfig> all = cluster.admin().groups(Settings.unknown());
         Set<Optional<ConsumerGroup>> found =
                 cluster.awaitMasters().values().stream()
-                        .map(
-                                host ->
-                                        Optional.ofNullable(
-                                                        all.at(host.master())
-                                                                .get(desired.groupName()))
-                                                .map(ConsumerGroup::of))
+                        .map(host ->
+                                Optional.ofNullable(all.at(host.master()).get(desired.groupName()))
+                                        .map(ConsumerGroup::of))
                         .collect(Collectors.toSet());
         return found.equals(Set.of(Optional.of(ConsumerGroup.of(desired)), Optional.empty()));
     }
@@ -323,23 +319,21 @@ public final class ConsumerGroups {
                             Puller puller = cluster.client().puller(group);
                             MessageQueue chosen =
                                     puller.queues(topic).stream()
-                                            .filter(
-                                                    each ->
-                                                            queue.equals(
-                                                                    each.brokerName()
-                                                                            + "/"
-                                                                            + each.queueId()))
+                                            .filter(each ->
+                                                    queue.equals(
+                                                            each.brokerName()
+                                                                    + "/"
+                                                                    + each.queueId()))
                                             .findAny()
-                                            .orElseThrow(
-                                                    () ->
-                                                            Reason.INVALID
-                                                                    .because(
-                                                                            "RESET_QUEUE",
-                                                                            "Topic {0} has no queue"
-                                                                                    + " {1}",
-                                                                            topic,
-                                                                            queue)
-                                                                    .at("queue"));
+                                            .orElseThrow(() ->
+                                                    Reason.INVALID
+                                                            .because(
+                                                                    "RESET_QUEUE",
+                                                                    "Topic {0} has no queue"
+                                                                            + " {1}",
+                                                                    topic,
+                                                                    queue)
+                                                            .at("queue"));
                             long first = puller.minOffset(chosen);
                             long next = puller.maxOffset(chosen);
                             if (offset < first || offset > next) {

@@ -23,13 +23,12 @@ public record HiddenMessages(long unread, int queuesNeeded) {
     static HiddenMessages now(Admin admin, String topic) {
         Map<String, Integer> readable =
                 admin.brokerGroups()
-                        .query(
-                                group ->
-                                        group.find(topic)
-                                                .map(Topic::of)
-                                                .filter(Topic::readable)
-                                                .map(Topic::readQueues)
-                                                .orElse(0));
+                        .query(group ->
+                                group.find(topic)
+                                        .map(Topic::of)
+                                        .filter(Topic::readable)
+                                        .map(Topic::readQueues)
+                                        .orElse(0));
         return beyond(admin, topic, group -> readable.getOrDefault(group, Integer.MAX_VALUE));
     }
 
@@ -41,13 +40,12 @@ public record HiddenMessages(long unread, int queuesNeeded) {
             Admin admin, String topic, ToIntFunction<String> readQueues) {
         Map<MessageQueue, Long> stored = new HashMap<>();
         admin.topicStats(topic)
-                .forEach(
-                        (queue, offsets) -> {
-                            if (queue.queueId() >= readQueues.applyAsInt(queue.brokerName())
-                                    && offsets.messageCount() > 0) {
-                                stored.put(queue, offsets.messageCount());
-                            }
-                        });
+                .forEach((queue, offsets) -> {
+                    if (queue.queueId() >= readQueues.applyAsInt(queue.brokerName())
+                            && offsets.messageCount() > 0) {
+                        stored.put(queue, offsets.messageCount());
+                    }
+                });
         if (stored.isEmpty()) {
             return new HiddenMessages(0, 0);
         }

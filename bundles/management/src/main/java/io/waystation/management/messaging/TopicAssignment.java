@@ -78,14 +78,12 @@ final class TopicAssignment {
      */
     List<TopicMove> plan(Predicate<String> filter) {
         Map<String, Map<String, TopicConfig>> placement = new TreeMap<>();
-        groups.forEach(
-                (group, topics) ->
-                        topics.all()
-                                .forEach(
-                                        (name, settings) ->
-                                                placement
-                                                        .computeIfAbsent(name, n -> new TreeMap<>())
-                                                        .put(group, settings)));
+        groups.forEach((group, topics) ->
+                topics.all()
+                        .forEach((name, settings) ->
+                                placement
+                                        .computeIfAbsent(name, n -> new TreeMap<>())
+                                        .put(group, settings)));
         return placement.entrySet().stream()
                 .filter(topic -> filter.test(topic.getKey()))
                 .flatMap(topic -> plan(topic.getKey(), topic.getValue()))
@@ -101,11 +99,10 @@ final class TopicAssignment {
         List<TopicMove> planned = plan(topic, placement).toList();
         requireForgotten(planned, placement);
         return planned.stream()
-                .map(
-                        move ->
-                                move.kind() == Kind.REMOVE
-                                        ? move.withObstacle(describeUnconsumed(move))
-                                        : move)
+                .map(move ->
+                        move.kind() == Kind.REMOVE
+                                ? move.withObstacle(describeUnconsumed(move))
+                                : move)
                 .toList();
     }
 
@@ -119,11 +116,10 @@ final class TopicAssignment {
         int permissions = model(placement).perm();
         return Stream.concat(
                 desired.stream()
-                        .filter(
-                                group ->
-                                        placement.containsKey(group)
-                                                ? placement.get(group).perm() != permissions
-                                                : !avoided.contains(group))
+                        .filter(group ->
+                                placement.containsKey(group)
+                                        ? placement.get(group).perm() != permissions
+                                        : !avoided.contains(group))
                         .map(group -> new TopicMove(topic, group, Kind.ADD)),
                 placement.keySet().stream()
                         .filter(group -> !desired.contains(group))
@@ -143,9 +139,8 @@ final class TopicAssignment {
 
     private Map<String, TopicConfig> placement(String topic) {
         Map<String, TopicConfig> placement = new TreeMap<>();
-        groups.forEach(
-                (group, topics) ->
-                        topics.find(topic).ifPresent(settings -> placement.put(group, settings)));
+        groups.forEach((group, topics) ->
+                topics.find(topic).ifPresent(settings -> placement.put(group, settings)));
         if (placement.isEmpty()) {
             throw Rejection.UNKNOWN_TOPIC.exception(topic);
         }
@@ -170,17 +165,15 @@ final class TopicAssignment {
                 .forEach(group -> copyConsumerGroups(topic, placement.keySet(), group));
         Stream<String> put =
                 isEverywhere ? planned.stream().map(TopicMove::group) : desired.stream();
-        put.forEach(
-                group -> {
-                    TopicConfig settings = placement.getOrDefault(group, model);
-                    topicsOf(group).put(permitted(settings, model.perm()));
-                });
+        put.forEach(group -> {
+            TopicConfig settings = placement.getOrDefault(group, model);
+            topicsOf(group).put(permitted(settings, model.perm()));
+        });
         return planned.stream()
-                .map(
-                        move ->
-                                move.kind() == Kind.ADD
-                                        ? move
-                                        : remove(move, placement.getOrDefault(move.group(), model)))
+                .map(move ->
+                        move.kind() == Kind.ADD
+                                ? move
+                                : remove(move, placement.getOrDefault(move.group(), model)))
                 .toList();
     }
 

@@ -183,7 +183,7 @@ public final class Topics {
     /** Raises the read queues of every broker group, so that they reach all stored messages. */
     public void restoreReadQueues(String name) {
         int needed = hidden(name).queuesNeeded();
-        Topic unused = change(name, own -> own.withReadQueues(Math.max(needed, own.readQueues())));
+        Topic _ = change(name, own -> own.withReadQueues(Math.max(needed, own.readQueues())));
     }
 
     /** Returns the messages that consumers could not reach with the given settings. */
@@ -249,7 +249,7 @@ public final class Topics {
      * @throws ManagementException CONFLICT if the topic has changed since
      */
     public void change(Topic seen, Topic desired) {
-        Topic unused = change(CHANGE_TOPIC, seen, own -> own.withChanges(seen, desired));
+        Topic _ = change(CHANGE_TOPIC, seen, own -> own.withChanges(seen, desired));
     }
 
     /** Applies an edit to each broker group's own settings, and returns those of the first. */
@@ -330,7 +330,7 @@ public final class Topics {
                             if (!Topic.isUserTopic(name)) {
                                 throw Rejection.UNKNOWN_TOPIC.exception(name);
                             }
-                            Topic unused = awaitExisting(name, Rejection.UNKNOWN_TOPIC);
+                            Topic _ = awaitExisting(name, Rejection.UNKNOWN_TOPIC);
                             cluster.admin().deleteTopic(name);
                         });
     }

@@ -79,10 +79,9 @@ final class CoreFeature implements ManagementFeature {
                         transport, node.get(NodeCalls.class), Features.securityDocuments());
         store.onChange(broadcast::announce);
         broadcast.serve(store::refresh);
-        node.onPoll(
-                () ->
-                        ManagementActivation.remember(
-                                node.get(LocalNode.class).data(), store.view().stored()));
+        node.onPoll(() ->
+                ManagementActivation.remember(
+                        node.get(LocalNode.class).data(), store.view().stored()));
 
         NodeAccess access = node.get(NodeAccess.class);
         Cluster cluster =

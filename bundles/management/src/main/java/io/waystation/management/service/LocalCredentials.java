@@ -28,11 +28,11 @@ record LocalCredentials(Path data, Accounts accounts) {
     /** Deletes the single-use setup code once an account has been created on any node. */
     void endSetUp() {
         if (!accounts.isEmpty()) {
-            boolean unused = setupCode().delete();
+            boolean _ = setupCode().delete();
         }
     }
 
     void deleteLocalKey() {
-        boolean unused = localKey().delete();
+        boolean _ = localKey().delete();
     }
 }

@@ -267,9 +267,8 @@ public final class Management {
                 accounts.addFirst(name, password, stored -> access.changes(stored, features));
         credentials.endSetUp();
         guard.record(account.name(), from, SET_UP, new Change(account.name(), "", ""), "done");
-        access.audit(
-                (action, change) ->
-                        guard.record(account.name(), from, action, change, ActionGuard.DONE));
+        access.audit((action, change) ->
+                guard.record(account.name(), from, action, change, ActionGuard.DONE));
         return operator(account, from);
     }
 
@@ -376,12 +375,11 @@ public final class Management {
     public Optional<Operator> resumeSession(String secret, String from) {
         return node.get(ResumeToken.class)
                 .redeem(secret, accounts::find)
-                .map(
-                        account -> {
-                            Change change = new Change("", "", "after a restart");
-                            guard.record(account.name(), from, SIGN_IN, change, ActionGuard.DONE);
-                            return sessions.begin(account, from);
-                        })
+                .map(account -> {
+                    Change change = new Change("", "", "after a restart");
+                    guard.record(account.name(), from, SIGN_IN, change, ActionGuard.DONE);
+                    return sessions.begin(account, from);
+                })
                 .or(() -> externalUsers.resume(node.get(ResumeToken.class), secret, from))
                 .map(session -> new Operator(session, node));
     }

@@ -130,14 +130,11 @@ final class SamplingFeature implements ManagementFeature {
                         node.get(SessionRegistry.class).beginLocal(Management.AUTOMATIC), node);
         try {
             operator.feature(Nodes.class)
-                    .balanceAutomatically(
-                            planned -> {
-                                if (!planned.isPossible()) {
-                                    LOG.warn(
-                                            "Master rebalancing will be retried: {}",
-                                            planned.obstacle());
-                                }
-                            });
+                    .balanceAutomatically(planned -> {
+                        if (!planned.isPossible()) {
+                            LOG.warn("Master rebalancing will be retried: {}", planned.obstacle());
+                        }
+                    });
         } finally {
             operator.signOut();
         }

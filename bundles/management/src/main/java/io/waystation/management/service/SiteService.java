@@ -105,7 +105,7 @@ public final class SiteService implements SiteMessageHandler {
     }
 
     private void repeat(long intervalMs, Consumer<SiteAgent> step) {
-        Future<?> unused =
+        Future<?> _ =
                 threads.scheduleWithFixedDelay(
                         () -> run(step), 0, intervalMs, TimeUnit.MILLISECONDS);
     }

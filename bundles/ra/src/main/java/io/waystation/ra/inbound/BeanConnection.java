@@ -48,13 +48,12 @@ final class BeanConnection implements AutoCloseable {
         if (plan.clientId != null) {
             connection.setClientID(plan.clientId);
         }
-        connection.setExceptionListener(
-                problem -> {
-                    // The provider has already restored and logged an expired connection.
-                    if (!"CONNECTION_EXPIRED".equals(problem.getErrorCode())) {
-                        fail(problem);
-                    }
-                });
+        connection.setExceptionListener(problem -> {
+            // The provider has already restored and logged an expired connection.
+            if (!"CONNECTION_EXPIRED".equals(problem.getErrorCode())) {
+                fail(problem);
+            }
+        });
         for (int i = 0; i < plan.sessions; i++) {
             Session session =
                     isTransacted

@@ -40,6 +40,7 @@ import javax.jms.TransactionInProgressException;
  * session and what it creates reach the application as proxies, which refuse the methods that
  * Jakarta EE forbids. Used by one thread at a time; any thread may close it.
  */
+@SuppressWarnings("ReferenceEquality") // identity is meant
 public final class SessionHandle implements AutoCloseable {
     /** The provider's open producers, consumers and browsers, which close with this handle. */
     private final Set<AutoCloseable> children = ConcurrentHashMap.newKeySet();

@@ -7,6 +7,7 @@ import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 
 /** Passes each call to an XA resource of the provider. */
+@SuppressWarnings("ReferenceEquality") // identity is meant
 abstract class ForwardingResource implements XAResource {
     /** A call to the provider's resource. */
     interface Call<T> {
@@ -21,11 +22,10 @@ abstract class ForwardingResource implements XAResource {
     abstract <T> T call(Call<T> call) throws XAException;
 
     private void run(Action action) throws XAException {
-        call(
-                target -> {
-                    action.on(target);
-                    return true;
-                });
+        call(target -> {
+            action.on(target);
+            return true;
+        });
     }
 
     @Override

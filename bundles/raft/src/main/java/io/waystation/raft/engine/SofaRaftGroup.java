@@ -149,7 +149,7 @@ final class SofaRaftGroup implements RaftGroup {
 
     @Override
     public void handOver() {
-        boolean unused = member.handOver(null);
+        boolean _ = member.handOver(null);
     }
 
     @Override

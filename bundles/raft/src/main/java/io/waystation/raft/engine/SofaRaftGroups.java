@@ -77,17 +77,15 @@ public final class SofaRaftGroups implements RaftGroups, RaftLogs {
 
     @Override
     public RaftGroup open(RaftGroupOptions options, RaftStateMachine machine) {
-        return withBundleClassLoader(
-                () -> {
-                    GroupStore store = store(options.name(), options.directory());
-                    try {
-                        return new SofaRaftGroup(
-                                options, machine, transport, store, recoveryWaitMs);
-                    } catch (RuntimeException failed) {
-                        store.close();
-                        throw failed;
-                    }
-                });
+        return withBundleClassLoader(() -> {
+            GroupStore store = store(options.name(), options.directory());
+            try {
+                return new SofaRaftGroup(options, machine, transport, store, recoveryWaitMs);
+            } catch (RuntimeException failed) {
+                store.close();
+                throw failed;
+            }
+        });
     }
 
     @Override
@@ -95,24 +93,22 @@ public final class SofaRaftGroups implements RaftGroups, RaftLogs {
         if (!Files.exists(directory)) {
             return OptionalInt.empty();
         }
-        return withBundleClassLoader(
-                () -> {
-                    try (GroupStore store = store(name, directory)) {
-                        return MemberNumber.of(store.log().meta(), Term.NONE);
-                    }
-                });
+        return withBundleClassLoader(() -> {
+            try (GroupStore store = store(name, directory)) {
+                return MemberNumber.of(store.log().meta(), Term.NONE);
+            }
+        });
     }
 
     @Override
     public void seed(RaftGroupOptions options, RaftStateMachine machine, long index) {
-        boolean unused =
-                withBundleClassLoader(
-                        () -> {
-                            try (GroupStore store = store(options.name(), options.directory())) {
-                                SeededLog.write(options, machine, index, store);
-                                return true;
-                            }
-                        });
+        boolean _ =
+                withBundleClassLoader(() -> {
+                    try (GroupStore store = store(options.name(), options.directory())) {
+                        SeededLog.write(options, machine, index, store);
+                        return true;
+                    }
+                });
     }
 
     private GroupStore store(String name, Path directory) {

@@ -194,7 +194,7 @@ final class SofaRaftLog extends StateMachineAdapter implements RaftLog {
             }
         }
         if (isTermOver) {
-            boolean unused = member.handOver(null);
+            boolean _ = member.handOver(null);
         } else if (failure != null) {
             notifyListener();
         }
@@ -291,13 +291,12 @@ final class SofaRaftLog extends StateMachineAdapter implements RaftLog {
      */
     private Stream<Map.Entry<NodeId, Long>> matchIndexes(Stream<RaftMember> members) {
         return isLeading()
-                ? members.map(
-                        each ->
-                                Map.entry(
-                                        each.node(),
-                                        each.equals(options.self())
-                                                ? Long.MAX_VALUE
-                                                : member.matchIndex(each)))
+                ? members.map(each ->
+                        Map.entry(
+                                each.node(),
+                                each.equals(options.self())
+                                        ? Long.MAX_VALUE
+                                        : member.matchIndex(each)))
                 : Stream.empty();
     }
 

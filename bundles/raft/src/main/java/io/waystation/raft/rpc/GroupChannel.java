@@ -136,15 +136,14 @@ public final class GroupChannel implements ChannelListener, AutoCloseable {
                                                 - NodeTransport.DEFAULT_FAILURE_DETECTION_MS,
                         System::nanoTime);
         this.sweeper =
-                Executors.newSingleThreadScheduledExecutor(
-                        task -> {
-                            Thread thread = new Thread(task, name + "-timeouts");
-                            thread.setDaemon(true);
-                            return thread;
-                        });
+                Executors.newSingleThreadScheduledExecutor(task -> {
+                    Thread thread = new Thread(task, name + "-timeouts");
+                    thread.setDaemon(true);
+                    return thread;
+                });
         // One periodic sweep is cheaper than a timer per call, which would wake its thread for
         // every call.
-        Future<?> unused =
+        Future<?> _ =
                 sweeper.scheduleWithFixedDelay(
                         this::expireCalls, SWEEP_MS, SWEEP_MS, TimeUnit.MILLISECONDS);
         // A log with an owner holds a broker's messages. The others hold state with secrets.
@@ -246,15 +245,11 @@ public final class GroupChannel implements ChannelListener, AutoCloseable {
     private void expireCalls() {
         allowance.tick();
         try {
-            calls.forEach(
-                    (requestId, call) -> {
-                        if (call.isExpired(allowanceMs())) {
-                            complete(
-                                    requestId,
-                                    null,
-                                    new InvokeTimeoutException(call.timeoutMessage()));
-                        }
-                    });
+            calls.forEach((requestId, call) -> {
+                if (call.isExpired(allowanceMs())) {
+                    complete(requestId, null, new InvokeTimeoutException(call.timeoutMessage()));
+                }
+            });
         } catch (RuntimeException e) {
             log.error("Failed to time out pending requests", e);
         }
@@ -327,13 +322,12 @@ public final class GroupChannel implements ChannelListener, AutoCloseable {
         following.remove(peer);
         requests.disconnected(peer);
         notifyListener(() -> connectionListener.onDisconnected(peer));
-        calls.forEach(
-                (requestId, call) -> {
-                    if (call.to().equals(peer)) {
-                        String reason = "No connection to node " + peer;
-                        complete(requestId, null, new RemotingException(reason));
-                    }
-                });
+        calls.forEach((requestId, call) -> {
+            if (call.to().equals(peer)) {
+                String reason = "No connection to node " + peer;
+                complete(requestId, null, new RemotingException(reason));
+            }
+        });
     }
 
     /** Closes the channel and fails all in-flight calls. */

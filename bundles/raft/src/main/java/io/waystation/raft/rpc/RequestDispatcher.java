@@ -75,12 +75,11 @@ final class RequestDispatcher {
         Exchange exchange = new Exchange(from, connection, respond);
         try {
             executorOf(request)
-                    .execute(
-                            () -> {
-                                if (isAdmitted(from, request, respond)) {
-                                    handle(processor, exchange, paced(request));
-                                }
-                            });
+                    .execute(() -> {
+                        if (isAdmitted(from, request, respond)) {
+                            handle(processor, exchange, paced(request));
+                        }
+                    });
         } catch (RejectedExecutionException overloaded) {
             respond.accept(refusal(RaftError.EBUSY, "too many requests"));
         }

@@ -199,10 +199,8 @@ public final class VoteGate {
         LogId candidate = logOf(request);
         boolean isLongest =
                 others.stream()
-                        .allMatch(
-                                node ->
-                                        reported.getOrDefault(node, EMPTY).compareTo(candidate)
-                                                <= 0);
+                        .allMatch(node ->
+                                reported.getOrDefault(node, EMPTY).compareTo(candidate) <= 0);
         if (isLongest && reported.keySet().containsAll(others)) {
             return null;
         }

@@ -246,7 +246,7 @@ class MessageLogStorageTest {
     void storesAnOffsetGapAndTheRecordsAfterItInOneAppend(@TempDir Path directory) {
         BatchBuilder builder = new BatchBuilder(128);
         builder.begin(1L << 36, 0);
-        var unused = builder.beginEntry(EntryKind.HOLE, 1, 0);
+        var _ = builder.beginEntry(EntryKind.HOLE, 1, 0);
         builder.endEntry();
         BatchRecord gap = builder.finish();
         ByteBuffer next = new CommandCodec().encode(ByteBuffer.allocate(1), gap.endPosition());

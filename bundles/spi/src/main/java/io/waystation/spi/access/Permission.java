@@ -24,10 +24,9 @@ public enum Permission {
         return Stream.of(values())
                 .filter(permission -> permission.text.equals(text))
                 .findFirst()
-                .orElseThrow(
-                        () ->
-                                new IllegalArgumentException(
-                                        "'" + text + "' must be one of DENY, PUB, SUB, PUB|SUB"));
+                .orElseThrow(() ->
+                        new IllegalArgumentException(
+                                "'" + text + "' must be one of DENY, PUB, SUB, PUB|SUB"));
     }
 
     public boolean includes(Permission needed) {

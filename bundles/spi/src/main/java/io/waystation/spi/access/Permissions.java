@@ -32,21 +32,18 @@ public final class Permissions {
      */
     public Permissions(Map<String, Permission> permissions) {
         ruleNames = permissions.keySet().stream().sorted().toList();
-        permissions.forEach(
-                (name, permission) -> {
-                    if (!name.endsWith(ANY)) {
-                        byName.put(name, permission);
-                    }
-                });
+        permissions.forEach((name, permission) -> {
+            if (!name.endsWith(ANY)) {
+                byName.put(name, permission);
+            }
+        });
         byPrefix =
                 permissions.entrySet().stream()
                         .filter(entry -> entry.getKey().endsWith(ANY))
-                        .map(
-                                entry ->
-                                        new PrefixRule(
-                                                entry.getKey()
-                                                        .substring(0, entry.getKey().length() - 1),
-                                                entry.getValue()))
+                        .map(entry ->
+                                new PrefixRule(
+                                        entry.getKey().substring(0, entry.getKey().length() - 1),
+                                        entry.getValue()))
                         .sorted(
                                 Comparator.comparingInt((PrefixRule each) -> each.text.length())
                                         .reversed())

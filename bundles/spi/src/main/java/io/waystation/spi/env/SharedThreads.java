@@ -41,7 +41,7 @@ final class SharedThreads {
         } catch (OutOfMemoryError noThread) {
             // The process is at its thread limit. Dropping the work would stop its executor
             // forever.
-            Future<?> unused = schedule(START_RETRY_NS, () -> start(work));
+            Future<?> _ = schedule(START_RETRY_NS, () -> start(work));
         }
     }
 

@@ -143,7 +143,7 @@ public final class BatchBuilder {
     public static BatchRecord gap(long position, long timeMs) {
         BatchBuilder record = new BatchBuilder(1 << 7);
         record.begin(position, timeMs);
-        var unused = record.beginEntry(EntryKind.HOLE, 1, 0);
+        var _ = record.beginEntry(EntryKind.HOLE, 1, 0);
         record.endEntry();
         return record.finish();
     }

@@ -89,13 +89,11 @@ public interface MessageLog {
         long last = bounds().lastIndex();
         return () ->
                 LongStream.rangeClosed(index + 1, last)
-                        .mapToObj(
-                                next -> {
-                                    LogFrame frame = read(next);
-                                    Check.that(
-                                            frame != null, "frame %s is no longer retained", next);
-                                    return frame;
-                                })
+                        .mapToObj(next -> {
+                            LogFrame frame = read(next);
+                            Check.that(frame != null, "frame %s is no longer retained", next);
+                            return frame;
+                        })
                         .iterator();
     }
 

@@ -121,7 +121,7 @@ public interface Mastership {
      * replica is drained, another in-sync replica takes over.
      */
     default void handOverTo(NodeId successor) {
-        boolean unused = handOver();
+        boolean _ = handOver();
     }
 
     /**

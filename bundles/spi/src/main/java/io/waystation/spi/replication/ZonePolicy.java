@@ -46,12 +46,11 @@ public record ZonePolicy(int minZones, BelowMinimum belowMinZones, Map<NodeId, S
     /** Reads the policy from a group's options, which the controller has validated. */
     public static ZonePolicy of(Map<String, String> options) {
         Map<NodeId, String> zones = new HashMap<>();
-        options.forEach(
-                (name, zone) -> {
-                    if (name.startsWith(ZONE_PREFIX)) {
-                        zones.put(new NodeId(name.substring(ZONE_PREFIX.length())), zone);
-                    }
-                });
+        options.forEach((name, zone) -> {
+            if (name.startsWith(ZONE_PREFIX)) {
+                zones.put(new NodeId(name.substring(ZONE_PREFIX.length())), zone);
+            }
+        });
         return new ZonePolicy(
                 Integer.parseInt(options.getOrDefault(MIN_ZONES, "1")),
                 "degrade".equals(options.get(BELOW_MIN_ZONES))

@@ -144,9 +144,8 @@ public final class KeyRing {
         // The file that is written comes last, so that its current key applies.
         List<Path> files =
                 Stream.of(data.resolveSibling(FILE), data.resolveSibling("etc").resolve(FILE))
-                        .sorted(
-                                (one, other) ->
-                                        Boolean.compare(one.equals(written), other.equals(written)))
+                        .sorted((one, other) ->
+                                Boolean.compare(one.equals(written), other.equals(written)))
                         .filter(file -> !Files.notExists(file))
                         .toList();
         readProblem = "";

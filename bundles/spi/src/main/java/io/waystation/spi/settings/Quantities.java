@@ -76,22 +76,17 @@ final class Quantities {
         }
         BigDecimal number = new BigDecimal(quantity.group(1));
         return Stream.of(Unit.values())
-                .filter(
-                        unit ->
-                                unit.dimension == target.dimension
-                                        && quantity.group(2).matches(unit.spellings))
+                .filter(unit ->
+                        unit.dimension == target.dimension
+                                && quantity.group(2).matches(unit.spellings))
                 .map(unit -> number.multiply(unit.factor))
-                .map(
-                        amount ->
-                                target == Unit.BYTES && amount.compareTo(Unit.KIB.factor) >= 0
-                                        ? amount.setScale(0, RoundingMode.CEILING)
-                                        : amount)
+                .map(amount ->
+                        target == Unit.BYTES && amount.compareTo(Unit.KIB.factor) >= 0
+                                ? amount.setScale(0, RoundingMode.CEILING)
+                                : amount)
                 .filter(amount -> amount.remainder(target.factor).signum() == 0)
-                .map(
-                        amount ->
-                                amount.divideToIntegralValue(target.factor)
-                                        .toBigInteger()
-                                        .toString())
+                .map(amount ->
+                        amount.divideToIntegralValue(target.factor).toBigInteger().toString())
                 .findFirst();
     }
 

@@ -120,12 +120,8 @@ public record SiteConfiguration(
     /** Returns the configuration in a node's parsed settings, without the key. */
     public static SiteConfiguration of(Map<String, ?> nodeSettings) {
         Map<String, String> texts = new TreeMap<>();
-        KEYS.forEach(
-                key ->
-                        texts.put(
-                                key,
-                                SettingText.format(
-                                        SettingsCatalog.get(key).valueIn(nodeSettings))));
+        KEYS.forEach(key ->
+                texts.put(key, SettingText.format(SettingsCatalog.get(key).valueIn(nodeSettings))));
         return NONE.with(texts);
     }
 
@@ -282,7 +278,7 @@ public record SiteConfiguration(
             throw new WaystationException(Category.ERROR, problems.getFirst().text());
         }
         if (isPaired() || isWitness()) {
-            var unused = keys.identity();
+            var _ = keys.identity();
         }
         return this;
     }

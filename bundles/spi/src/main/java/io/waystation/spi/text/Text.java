@@ -91,14 +91,11 @@ public final class Text implements Serializable {
     public static String fill(String template, List<?> values) {
         return PLACEHOLDER
                 .matcher(template)
-                .replaceAll(
-                        at -> {
-                            int index = Integer.parseInt(at.group(1));
-                            return Matcher.quoteReplacement(
-                                    index < values.size()
-                                            ? String.valueOf(values.get(index))
-                                            : at.group());
-                        });
+                .replaceAll(at -> {
+                    int index = Integer.parseInt(at.group(1));
+                    return Matcher.quoteReplacement(
+                            index < values.size() ? String.valueOf(values.get(index)) : at.group());
+                });
     }
 
     /** Returns a text as it is, and any other value as plain text. */

@@ -118,15 +118,14 @@ final class EncryptedKeys {
                 .distinct()
                 .flatMap(each -> tryDecrypt(block, each).stream())
                 .findFirst()
-                .orElseThrow(
-                        () ->
-                                TlsErrors.of(
-                                        Text.of(
-                                                        "PRIVATE_KEY_PASSWORD",
-                                                        "the password does not decrypt the private"
-                                                            + " key: correct the passphrase or the"
-                                                            + " password file")
-                                                .at("passphrase")));
+                .orElseThrow(() ->
+                        TlsErrors.of(
+                                Text.of(
+                                                "PRIVATE_KEY_PASSWORD",
+                                                "the password does not decrypt the private"
+                                                        + " key: correct the passphrase or the"
+                                                        + " password file")
+                                        .at("passphrase")));
     }
 
     private static Optional<byte[]> tryDecrypt(Pem.Block block, String passphrase) {
@@ -172,8 +171,7 @@ final class EncryptedKeys {
                     info.getEncryptedData(),
                     passphrase);
         }
-        int unused =
-                iterations(PKCS12PBEParams.getInstance(algorithm.getParameters()).getIterations());
+        int _ = iterations(PKCS12PBEParams.getInstance(algorithm.getParameters()).getIterations());
         var parsed = new javax.crypto.EncryptedPrivateKeyInfo(der);
         Cipher cipher = Cipher.getInstance(parsed.getAlgName());
         cipher.init(

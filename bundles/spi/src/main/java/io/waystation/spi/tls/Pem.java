@@ -46,10 +46,8 @@ public final class Pem {
      */
     public static List<X509Certificate> certificates(String text) {
         return blocks(text).stream()
-                .filter(
-                        block ->
-                                block.label().endsWith("CERTIFICATE")
-                                        || block.label().equals("PKCS7"))
+                .filter(block ->
+                        block.label().endsWith("CERTIFICATE") || block.label().equals("PKCS7"))
                 .flatMap(block -> decode(block.bytes()).stream())
                 .toList();
     }

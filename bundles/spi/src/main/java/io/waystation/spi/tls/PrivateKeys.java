@@ -60,16 +60,15 @@ final class PrivateKeys {
                 .map(X509Certificate::getPublicKey)
                 .flatMap(key -> decode(der, isBare, key).stream())
                 .findFirst()
-                .orElseThrow(
-                        () ->
-                                TlsErrors.of(
-                                        Text.of(
-                                                        "PRIVATE_KEY_DAMAGED",
-                                                        "the private key is damaged or does not"
-                                                            + " match the certificate: use the key"
-                                                            + " that the certificate was requested"
-                                                            + " with")
-                                                .at("pem")));
+                .orElseThrow(() ->
+                        TlsErrors.of(
+                                Text.of(
+                                                "PRIVATE_KEY_DAMAGED",
+                                                "the private key is damaged or does not"
+                                                        + " match the certificate: use the key"
+                                                        + " that the certificate was requested"
+                                                        + " with")
+                                        .at("pem")));
     }
 
     private static Optional<PrivateKey> decode(byte[] der, boolean isBare, PublicKey publicKey) {

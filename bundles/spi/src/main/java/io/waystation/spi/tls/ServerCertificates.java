@@ -74,10 +74,9 @@ public final class ServerCertificates {
         return chain.subList(0, index).stream()
                 .filter(below -> !NameConstraints.permit(certificate, below))
                 .findFirst()
-                .map(
-                        below ->
-                                "has name constraints that do not permit the names of "
-                                        + below.getSubjectX500Principal());
+                .map(below ->
+                        "has name constraints that do not permit the names of "
+                                + below.getSubjectX500Principal());
     }
 
     private static boolean servesTls(X509Certificate certificate)

@@ -94,15 +94,14 @@ public record TlsFiles(Path certificate, @Nullable Path key, @Nullable Path pass
     /** Returns {@link #rejection} with its code. */
     public Optional<Text> problem(String setting, TlsIdentity identity, Collection<String> hosts) {
         return ServerCertificates.rejection(identity, hosts)
-                .map(
-                        reason ->
-                                Text.of(
-                                        "CERTIFICATE_REFUSED_BY_CLIENTS",
-                                        "{0} {1}: clients that verify this certificate refuse it"
-                                                + " ({2}): replace it",
-                                        setting,
-                                        certificate,
-                                        reason));
+                .map(reason ->
+                        Text.of(
+                                "CERTIFICATE_REFUSED_BY_CLIENTS",
+                                "{0} {1}: clients that verify this certificate refuse it"
+                                        + " ({2}): replace it",
+                                setting,
+                                certificate,
+                                reason));
     }
 
     /** Reads a PEM, DER or PKCS #7 file with at least one certificate. */

@@ -101,11 +101,10 @@ final class BackgroundExecutorTest {
     void fullQueueRejectsExternalTasksButNotOwnTasksOrTimers() {
         CountDownLatch done = new CountDownLatch(2);
         CountDownLatch blocked = new CountDownLatch(1);
-        executor.execute(
-                () -> {
-                    signalAndWait(blocked);
-                    executor.execute(done::countDown);
-                });
+        executor.execute(() -> {
+            signalAndWait(blocked);
+            executor.execute(done::countDown);
+        });
         await(blocked);
         for (int i = 0; i < TASKS_MAX; i++) {
             assertTrue(executor.execute(() -> {}));
@@ -154,11 +153,10 @@ final class BackgroundExecutorTest {
     @Test
     void taskMayCloseItsOwnExecutor() {
         CountDownLatch done = new CountDownLatch(1);
-        executor.execute(
-                () -> {
-                    executor.close();
-                    done.countDown();
-                });
+        executor.execute(() -> {
+            executor.close();
+            done.countDown();
+        });
         await(done);
     }
 

@@ -39,21 +39,19 @@ final class ThreadExecutorTest {
             seen.add(executed);
             threads.add(
                     Thread.ofPlatform()
-                            .start(
-                                    () -> {
-                                        for (int i = 0; i < tasks; i++) {
-                                            int number = i;
-                                            while (!executor.execute(
-                                                    () -> {
-                                                        overlaps.addAndGet(
-                                                                running.getAndIncrement());
-                                                        executed.add(number);
-                                                        running.decrementAndGet();
-                                                    })) {
-                                                Thread.onSpinWait();
-                                            }
-                                        }
-                                    }));
+                            .start(() -> {
+                                for (int i = 0; i < tasks; i++) {
+                                    int number = i;
+                                    while (!executor.execute(
+                                            () -> {
+                                                overlaps.addAndGet(running.getAndIncrement());
+                                                executed.add(number);
+                                                running.decrementAndGet();
+                                            })) {
+                                        Thread.onSpinWait();
+                                    }
+                                }
+                            }));
         }
         for (Thread thread : threads) {
             thread.join();
@@ -74,15 +72,14 @@ final class ThreadExecutorTest {
         CountDownLatch blocked = new CountDownLatch(1);
         CountDownLatch done = new CountDownLatch(1);
         List<String> order = Collections.synchronizedList(new ArrayList<>());
-        executor.execute(
-                () -> {
-                    blocked.countDown();
-                    awaitQuietly(block);
-                    for (int i = 0; i < 1_000; i++) {
-                        assertTrue(executor.execute(() -> order.add("own")));
-                    }
-                    executor.execute(done::countDown);
-                });
+        executor.execute(() -> {
+            blocked.countDown();
+            awaitQuietly(block);
+            for (int i = 0; i < 1_000; i++) {
+                assertTrue(executor.execute(() -> order.add("own")));
+            }
+            executor.execute(done::countDown);
+        });
         assertTrue(blocked.await(180, TimeUnit.SECONDS));
         int accepted = 0;
         while (executor.execute(() -> order.add("other")) && accepted < 10_000) {
@@ -149,10 +146,9 @@ final class ThreadExecutorTest {
     @Test
     void reportsTaskExceptionAndContinues() throws Exception {
         CountDownLatch done = new CountDownLatch(1);
-        executor.execute(
-                () -> {
-                    throw new IllegalStateException("as planned");
-                });
+        executor.execute(() -> {
+            throw new IllegalStateException("as planned");
+        });
         executor.execute(done::countDown);
         assertTrue(done.await(180, TimeUnit.SECONDS));
         assertEquals(List.of("test: java.lang.IllegalStateException: as planned"), failures);
@@ -162,11 +158,10 @@ final class ThreadExecutorTest {
     void runsQueuedTasksBeforeClosing() {
         AtomicInteger ran = new AtomicInteger();
         for (int i = 0; i < 50; i++) {
-            executor.execute(
-                    () -> {
-                        ran.incrementAndGet();
-                        executor.execute(ran::incrementAndGet);
-                    });
+            executor.execute(() -> {
+                ran.incrementAndGet();
+                executor.execute(ran::incrementAndGet);
+            });
         }
         executor.schedule(TimeUnit.HOURS.toNanos(1), ran::incrementAndGet);
         executor.close();
@@ -185,15 +180,14 @@ final class ThreadExecutorTest {
             CountDownLatch begun = new CountDownLatch(1);
             Thread writer =
                     Thread.ofPlatform()
-                            .start(
-                                    () -> {
-                                        for (int i = 0; i < 2_000; i++) {
-                                            if (closing.execute(ran::incrementAndGet)) {
-                                                accepted.incrementAndGet();
-                                            }
-                                            begun.countDown();
-                                        }
-                                    });
+                            .start(() -> {
+                                for (int i = 0; i < 2_000; i++) {
+                                    if (closing.execute(ran::incrementAndGet)) {
+                                        accepted.incrementAndGet();
+                                    }
+                                    begun.countDown();
+                                }
+                            });
             begun.await();
             closing.close();
             writer.join();

@@ -140,7 +140,7 @@ final class Flusher implements Runnable {
                 if (waitNs <= 0) {
                     break;
                 }
-                long unused = workAvailable.awaitNanos(waitNs);
+                long _ = workAvailable.awaitNanos(waitNs);
             }
             isGenerationReady = false;
             return !isStopped && fatalError == null;

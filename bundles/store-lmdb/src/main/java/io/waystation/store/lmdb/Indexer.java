@@ -105,11 +105,10 @@ final class Indexer {
     synchronized void reclaim(long position, Map<Long, Long> firstOffsets) {
         long capped = Math.min(position, progress.appliedPosition());
         progress.reclaim(Math.max(capped, progress.reclaimPosition()));
-        firstOffsets.forEach(
-                (queue, offset) ->
-                        raisedOffsets.put(
-                                FirstOffsets.key(queue),
-                                FirstOffsets.encode(queue(queue).raiseFirstOffset(offset))));
+        firstOffsets.forEach((queue, offset) ->
+                raisedOffsets.put(
+                        FirstOffsets.key(queue),
+                        FirstOffsets.encode(queue(queue).raiseFirstOffset(offset))));
     }
 
     /** Returns the offset below which a queue's messages are unreadable. */

@@ -274,7 +274,7 @@ final class LmdbGroupStore implements GroupStore {
     private void start(StoreSettings settings) {
         if (settings.flush() == FlushMode.ASYNC) {
             int interval = settings.flushIntervalMs();
-            Future<?> unused =
+            Future<?> _ =
                     journalExecutor.scheduleWithFixedDelay(
                             this::forceLogged, interval, interval, TimeUnit.MILLISECONDS);
         }
@@ -450,7 +450,7 @@ final class LmdbGroupStore implements GroupStore {
     public synchronized void linkLog(Path target) {
         requireOpen();
         // If the flush fails, the newest records are missing from the copy, which is allowed.
-        var unused = flusher.flushAll();
+        var _ = flusher.flushAll();
         // A sealed segment is linked, whereas an open one would need room for two copies.
         flusher.flushLock().lock();
         try {

@@ -129,8 +129,7 @@ final class SegmentMaintenance {
 
     private void submit(Runnable task, long delayMs) {
         try {
-            Future<?> unused =
-                    executor.schedule(() -> runLogged(task), delayMs, TimeUnit.MILLISECONDS);
+            Future<?> _ = executor.schedule(() -> runLogged(task), delayMs, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException closing) {
             log.debug("{}: postponed to the next start", directory);
         }

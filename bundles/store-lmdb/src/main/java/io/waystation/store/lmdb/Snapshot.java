@@ -39,15 +39,14 @@ final class Snapshot {
     }
 
     void writeTo(Path target) {
-        maintenance.runExclusively(
-                () -> {
-                    try {
-                        write(target);
-                    } catch (IOException | LmdbException failed) {
-                        throw new WaystationException(
-                                Category.ERROR, "Cannot write the snapshot " + target, failed);
-                    }
-                });
+        maintenance.runExclusively(() -> {
+            try {
+                write(target);
+            } catch (IOException | LmdbException failed) {
+                throw new WaystationException(
+                        Category.ERROR, "Cannot write the snapshot " + target, failed);
+            }
+        });
     }
 
     /**

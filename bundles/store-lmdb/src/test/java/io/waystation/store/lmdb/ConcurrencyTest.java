@@ -77,14 +77,13 @@ final class ConcurrencyTest {
 
     private Thread start(Runnable work) {
         Thread thread =
-                new Thread(
-                        () -> {
-                            try {
-                                work.run();
-                            } catch (Throwable failed) {
-                                failure.compareAndSet(null, failed);
-                            }
-                        });
+                new Thread(() -> {
+                    try {
+                        work.run();
+                    } catch (Throwable failed) {
+                        failure.compareAndSet(null, failed);
+                    }
+                });
         thread.start();
         return thread;
     }

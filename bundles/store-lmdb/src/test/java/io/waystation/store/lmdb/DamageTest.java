@@ -219,11 +219,10 @@ final class DamageTest {
                 feed.message(QUEUE, i + "x".repeat(100_000));
                 feed.commit();
             }
-            RetentionTest.await(
-                    () -> {
-                        var segments = store.sources().segments().all();
-                        return segments.length > 0 && segments[0].isSealed();
-                    });
+            RetentionTest.await(() -> {
+                var segments = store.sources().segments().all();
+                return segments.length > 0 && segments[0].isSealed();
+            });
         }
         Path data = group.resolve("segments/0000000000000000/data.mdb");
         Files.write(data, Arrays.copyOf(Files.readAllBytes(data), 300_000));

@@ -208,17 +208,14 @@ final class DiskFullTest {
             Path spare = Files.write(disk.resolve("spare"), new byte[SMALL_SEGMENT_BYTES]);
             fill(disk.resolve("ballast"));
             store.startReclaiming(Reclaiming.PINS);
-            await(
-                    () ->
-                            String.valueOf(store.reclaimStatus().problem())
-                                    .contains("free disk space"));
+            await(() ->
+                    String.valueOf(store.reclaimStatus().problem()).contains("free disk space"));
             check(store, unread);
 
             Files.delete(spare);
-            await(
-                    () ->
-                            disk.toFile().getUsableSpace() > 7 << 20
-                                    && store.reclaimStatus().problem() == null);
+            await(() ->
+                    disk.toFile().getUsableSpace() > 7 << 20
+                            && store.reclaimStatus().problem() == null);
             check(store, unread);
             Reclaiming.scrub(store);
         }

@@ -141,12 +141,11 @@ final class ModelTest {
         Map<String, String> changes = changes();
         LogFrame frame = feed.append();
         unappliedFrames.add(frame);
-        unapplied.add(
-                () -> {
-                    changes.forEach(this::putState);
-                    feed.apply(frame);
-                    messages.addAll(added);
-                });
+        unapplied.add(() -> {
+            changes.forEach(this::putState);
+            feed.apply(frame);
+            messages.addAll(added);
+        });
         if (random.nextInt(3) > 0) {
             applySome(1 + random.nextInt(unapplied.size()));
         }
@@ -394,12 +393,11 @@ final class ModelTest {
     private void checkState() {
         String prefix = random.nextBoolean() ? "p" + random.nextInt(3) + "/" : "";
         TreeMap<String, String> expected = new TreeMap<>();
-        state.forEach(
-                (key, value) -> {
-                    if (key.startsWith(prefix)) {
-                        expected.put(key, value);
-                    }
-                });
+        state.forEach((key, value) -> {
+            if (key.startsWith(prefix)) {
+                expected.put(key, value);
+            }
+        });
         assertEquals(expected, StoreReads.states(store, prefix));
         String key = "p1/" + random.nextInt(30);
         assertEquals(state.get(key), StoreReads.state(store, key));

@@ -71,14 +71,13 @@ final class PowerCutScript {
 
         StateChanges stateChanges() {
             StateChanges all = new StateChanges();
-            changes.forEach(
-                    (key, value) -> {
-                        if (value.isEmpty()) {
-                            all.delete(bytes(key));
-                        } else {
-                            all.put(bytes(key), bytes(value));
-                        }
-                    });
+            changes.forEach((key, value) -> {
+                if (value.isEmpty()) {
+                    all.delete(bytes(key));
+                } else {
+                    all.put(bytes(key), bytes(value));
+                }
+            });
             reclaim.pinned.forEach(
                     timer -> all.putNew(Reclaiming.pin(timer.position), new byte[0]));
             reclaim.released.forEach(timer -> all.delete(Reclaiming.pin(timer.position)));

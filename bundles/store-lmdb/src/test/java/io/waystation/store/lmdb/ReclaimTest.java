@@ -98,10 +98,9 @@ final class ReclaimTest {
         commitAndSeal();
         SegmentRow kept = Objects.requireNonNull(segments().at(position)).row();
         store.startReclaiming(Reclaiming.PINS);
-        await(
-                () ->
-                        store.log().bounds().firstIndex() >= kept.firstIndex()
-                                && store.reclaimStatus().pendingBytes() == 0);
+        await(() ->
+                store.log().bounds().firstIndex() >= kept.firstIndex()
+                        && store.reclaimStatus().pendingBytes() == 0);
         assertEquals(kept.basePosition(), store.log().bounds().startPosition());
         assertFalse(segments().all()[0].isSparse(), "a live segment was copied");
         assertNotNull(store.log().read(kept.firstIndex()));
@@ -156,10 +155,8 @@ final class ReclaimTest {
         consume();
         store.startReclaiming(Reclaiming.PINS);
         // A disk that is short of space postpones the rewrite of linked files.
-        await(
-                () ->
-                        store.reclaimStatus().freedBytes() > 0
-                                || store.reclaimStatus().problem() != null);
+        await(() ->
+                store.reclaimStatus().freedBytes() > 0 || store.reclaimStatus().problem() != null);
         try (GroupStore snapshot = Reclaiming.open(directory.resolve("snapshot"), 10)) {
             assertEquals(consumed, StoreReads.queue(snapshot, CONSUMED, 0));
         }
@@ -346,10 +343,9 @@ final class ReclaimTest {
 
     private void commitAndSeal() {
         feed.commit();
-        await(
-                () ->
-                        store.status().storedPosition() == store.status().appliedPosition()
-                                && segments().unsealed().isEmpty());
+        await(() ->
+                store.status().storedPosition() == store.status().appliedPosition()
+                        && segments().unsealed().isEmpty());
     }
 
     private void rewriteFirst() {

@@ -51,10 +51,8 @@ final class SnapshotTest {
             writer.start();
             for (int i = 0; i < SNAPSHOTS; i++) {
                 long before = store.appliedIndex();
-                RetentionTest.await(
-                        () ->
-                                failure.get() != null
-                                        || store.appliedIndex() > before + FRAMES_BETWEEN);
+                RetentionTest.await(() ->
+                        failure.get() != null || store.appliedIndex() > before + FRAMES_BETWEEN);
                 check(store, directory.resolve("copy" + i));
             }
             stopped = true;

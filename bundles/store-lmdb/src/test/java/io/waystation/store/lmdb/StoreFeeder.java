@@ -92,7 +92,7 @@ final class StoreFeeder {
     StoreFeeder gap(long position) {
         builder.begin(position, nowMs);
         isRecordOpen = true;
-        ByteBuffer unused = builder.beginEntry(EntryKind.HOLE, 1, 0);
+        ByteBuffer _ = builder.beginEntry(EntryKind.HOLE, 1, 0);
         builder.endEntry();
         nextOffsets.clear();
         return this;

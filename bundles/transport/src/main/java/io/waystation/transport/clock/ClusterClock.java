@@ -137,7 +137,7 @@ public final class ClusterClock implements NodeClock, AutoCloseable {
         NodeChannel open = channel;
         if (open != null) {
             // A lost message is harmless, because the measurement is repeated at the next interval.
-            boolean unused = open.send(peer, message.flip());
+            boolean _ = open.send(peer, message.flip());
         }
     }
 
@@ -155,7 +155,7 @@ public final class ClusterClock implements NodeClock, AutoCloseable {
                             previous.reading().offsetMs(), previous.reading().errorMs(), true);
         }
         measurements.put(peer, new Measurement(reading, nowMs));
-        Outcome unused = vote();
+        Outcome _ = vote();
     }
 
     private synchronized void disconnected(NodeId peer) {

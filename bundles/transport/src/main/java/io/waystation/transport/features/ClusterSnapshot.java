@@ -161,13 +161,12 @@ record ClusterSnapshot(
         ignored.stream()
                 .sorted()
                 .filter(node -> !nodes.contains(node))
-                .forEach(
-                        node ->
-                                blockers.add(
-                                        Text.of(
-                                                "FINALIZE_NOT_A_MEMBER",
-                                                "Node {0} is not a member of this cluster.",
-                                                node)));
+                .forEach(node ->
+                        blockers.add(
+                                Text.of(
+                                        "FINALIZE_NOT_A_MEMBER",
+                                        "Node {0} is not a member of this cluster.",
+                                        node)));
         nodes.forEach(node -> blocker(node, ignored.contains(node)).ifPresent(blockers::add));
         return blockers;
     }

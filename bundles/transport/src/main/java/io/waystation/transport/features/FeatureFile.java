@@ -86,7 +86,7 @@ final class FeatureFile {
      */
     boolean setAsideIfInvalid() {
         try {
-            var unused = read();
+            var _ = read();
             return false;
         } catch (WaystationException e) {
             if (!(e.getCause() instanceof WaystationException

@@ -124,14 +124,13 @@ public final class NodeFeatures implements ClusterFeatures, ClusterUpgrade, Auto
             FeatureFile file, NodeEnvironment environment) {
         Optional<FeatureState> assigned =
                 file.assignedId()
-                        .map(
-                                id ->
-                                        new FeatureState(
-                                                Stage.FINALIZED,
-                                                FeatureLevel.LATEST,
-                                                id,
-                                                environment.clock().wallMs(),
-                                                true));
+                        .map(id ->
+                                new FeatureState(
+                                        Stage.FINALIZED,
+                                        FeatureLevel.LATEST,
+                                        id,
+                                        environment.clock().wallMs(),
+                                        true));
         assigned.ifPresent(file::write);
         return assigned;
     }
@@ -261,15 +260,11 @@ public final class NodeFeatures implements ClusterFeatures, ClusterUpgrade, Auto
         while (true) {
             snapshot()
                     .announced()
-                    .forEach(
-                            (node, announcement) -> {
-                                if (announcement
-                                        .state()
-                                        .activeLevel()
-                                        .isAtLeast(FeatureLevel.LATEST)) {
-                                    pending.remove(node);
-                                }
-                            });
+                    .forEach((node, announcement) -> {
+                        if (announcement.state().activeLevel().isAtLeast(FeatureLevel.LATEST)) {
+                            pending.remove(node);
+                        }
+                    });
             if (pending.isEmpty()) {
                 return;
             }

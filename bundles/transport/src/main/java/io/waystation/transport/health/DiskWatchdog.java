@@ -256,7 +256,7 @@ final class DiskWatchdog implements NodeAlarmSource, ChannelListener, AutoClosea
     private void send(NodeId peer, byte kind, long requestTick) {
         ByteBuffer message =
                 ByteBuffer.allocate(MESSAGE_BYTES + DiskSpeed.BYTES).put(kind).putLong(requestTick);
-        boolean unused = channel.send(peer, speed.writeTo(message).flip());
+        boolean _ = channel.send(peer, speed.writeTo(message).flip());
     }
 
     boolean isStalled() {

@@ -73,7 +73,7 @@ public final class DiskWatchdogComponent implements NodeAlarmSource, DiskHealth 
                                 DiskProbe.of(Path.of(settings.data_folder())),
                                 threadPerTask("disk-probe"),
                                 logThread));
-        Future<?> unused =
+        Future<?> _ =
                 ticker.scheduleWithFixedDelay(
                         this::tick,
                         DiskWatchdog.TICK_MS,

@@ -98,10 +98,8 @@ final class ReplacementPolicy {
         return users.stream().anyMatch(user -> !Collections.disjoint(user.successors(), responsive))
                 && users.stream()
                         .map(DiskUser::quorum)
-                        .allMatch(
-                                quorum ->
-                                        quorum.isEmpty()
-                                                || isMajority(quorum, responsive::contains));
+                        .allMatch(quorum ->
+                                quorum.isEmpty() || isMajority(quorum, responsive::contains));
     }
 
     private static boolean isMajority(Set<NodeId> quorum, Predicate<NodeId> counts) {
@@ -112,16 +110,13 @@ final class ReplacementPolicy {
     private void updateSlowPeers(Disks disks) {
         Set<NodeId> next = new HashSet<>();
         disks.peers()
-                .forEach(
-                        (peer, speed) -> {
-                            boolean stays =
-                                    slowPeers.contains(peer)
-                                            && !speed.isNormal()
-                                            && disks.own().isNormal();
-                            if (stays || disks.own().isBetterThan(speed)) {
-                                next.add(peer);
-                            }
-                        });
+                .forEach((peer, speed) -> {
+                    boolean stays =
+                            slowPeers.contains(peer) && !speed.isNormal() && disks.own().isNormal();
+                    if (stays || disks.own().isBetterThan(speed)) {
+                        next.add(peer);
+                    }
+                });
         slowPeers = Set.copyOf(next);
     }
 
@@ -138,14 +133,13 @@ final class ReplacementPolicy {
         // Each attempt prefers another candidate, in case one cannot take over.
         Collections.rotate(candidates, attempts.count++);
         replica.resign(candidates, fault);
-        logThread.execute(
-                () ->
-                        LOG.warn(
-                                "Group {}: this master is failing ({}), and requests a hand-over to"
-                                        + " one of {}",
-                                group,
-                                fault,
-                                candidates));
+        logThread.execute(() ->
+                LOG.warn(
+                        "Group {}: this master is failing ({}), and requests a hand-over to"
+                                + " one of {}",
+                        group,
+                        fault,
+                        candidates));
     }
 
     private boolean isUnreachable(GroupName group, NodeId node) {

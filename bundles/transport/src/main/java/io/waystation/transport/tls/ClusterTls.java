@@ -45,13 +45,10 @@ record ClusterTls(
     public Map<String, List<X509Certificate>> certificates() {
         Map<String, List<X509Certificate>> byNode = new TreeMap<>();
         liveReports()
-                .forEach(
-                        (node, report) ->
-                                byNode.put(
-                                        node.value(),
-                                        report.chains().values().stream()
-                                                .flatMap(List::stream)
-                                                .toList()));
+                .forEach((node, report) ->
+                        byNode.put(
+                                node.value(),
+                                report.chains().values().stream().flatMap(List::stream).toList()));
         return byNode;
     }
 
@@ -100,16 +97,15 @@ record ClusterTls(
     @Override
     public void setMode(TlsPolicy mode) {
         liveReports()
-                .forEach(
-                        (node, report) ->
-                                Check.input(
-                                        mode.atLeast(report.minimum()) == mode,
-                                        Text.of(
-                                                "TLS_MODE_FIXED",
-                                                "Node {0} has tls.mode={1} in its settings: remove"
-                                                        + " that line and restart the node first",
-                                                node,
-                                                report.minimum().label())));
+                .forEach((node, report) ->
+                        Check.input(
+                                mode.atLeast(report.minimum()) == mode,
+                                Text.of(
+                                        "TLS_MODE_FIXED",
+                                        "Node {0} has tls.mode={1} in its settings: remove"
+                                                + " that line and restart the node first",
+                                        node,
+                                        report.minimum().label())));
         if (mode == TlsPolicy.DISABLED && service.view().state() == null) {
             return;
         }
@@ -136,26 +132,21 @@ record ClusterTls(
             requireUsable(imported);
         }
         TlsIdentity next = imported == null ? service.createAuthority() : imported;
-        service.change(
-                state ->
-                        state.with(
-                                state.authority()
-                                        .with(state.authority().current(), next, clock.millis())));
+        service.change(state ->
+                state.with(
+                        state.authority().with(state.authority().current(), next, clock.millis())));
     }
 
     @Override
     public void activateAuthority() {
         requireMajority();
-        service.change(
-                state -> {
-                    TlsIdentity next = state.authority().next();
-                    Check.input(
-                            next != null,
-                            "No CA is prepared: run 'waystation tls prepare-ca' first");
-                    Objects.requireNonNull(next).requireValid("The prepared CA", clock.instant());
-                    requireUsable(next);
-                    return state.with(state.authority().with(next, null, clock.millis()));
-                });
+        service.change(state -> {
+            TlsIdentity next = state.authority().next();
+            Check.input(next != null, "No CA is prepared: run 'waystation tls prepare-ca' first");
+            Objects.requireNonNull(next).requireValid("The prepared CA", clock.instant());
+            requireUsable(next);
+            return state.with(state.authority().with(next, null, clock.millis()));
+        });
     }
 
     /**
@@ -178,12 +169,11 @@ record ClusterTls(
                                     String.join(", ", absent))
                             .at("pem"));
             liveReports()
-                    .forEach(
-                            (node, report) -> {
-                                if (report.usesClusterAuthority()) {
-                                    refuse(issuer.refusal(node, report.hosts()));
-                                }
-                            });
+                    .forEach((node, report) -> {
+                        if (report.usesClusterAuthority()) {
+                            refuse(issuer.refusal(node, report.hosts()));
+                        }
+                    });
         }
         refuse(service.tryOut(authority));
     }

@@ -59,11 +59,10 @@ record ConfiguredKeys(@Nullable TlsIdentity identity, List<X509Certificate> trus
                 source);
         ConfiguredKeys keys = new ConfiguredKeys(identity, trust);
         keys.rejection(identity.chain())
-                .ifPresent(
-                        reason -> {
-                            throw new WaystationException(
-                                    WaystationException.Category.ERROR, source + " " + reason);
-                        });
+                .ifPresent(reason -> {
+                    throw new WaystationException(
+                            WaystationException.Category.ERROR, source + " " + reason);
+                });
         return keys;
     }
 

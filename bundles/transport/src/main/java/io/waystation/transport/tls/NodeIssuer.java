@@ -39,32 +39,30 @@ record NodeIssuer(TlsIdentity authority) {
         return required.stream()
                 .filter(host -> !NameConstraints.permit(authority.chain(), host))
                 .findFirst()
-                .map(
-                        host ->
-                                Text.of(
-                                                "CA_NAME_CONSTRAINTS",
-                                                "The name constraints of {0} do not permit {1}, by"
-                                                    + " which clients reach node {2}: use another"
-                                                    + " CA, or change advertised.address or"
-                                                    + " tls.hosts on that node",
-                                                name(),
-                                                host,
-                                                node)
-                                        .at("pem"));
+                .map(host ->
+                        Text.of(
+                                        "CA_NAME_CONSTRAINTS",
+                                        "The name constraints of {0} do not permit {1}, by"
+                                                + " which clients reach node {2}: use another"
+                                                + " CA, or change advertised.address or"
+                                                + " tls.hosts on that node",
+                                        name(),
+                                        host,
+                                        node)
+                                .at("pem"));
     }
 
     /** Returns why clients would refuse an issued certificate, or empty if they accept it. */
     Optional<Text> rejection(TlsIdentity issued, Collection<String> required) {
         return ServerCertificates.rejection(issued, permitted(required))
-                .map(
-                        reason ->
-                                Text.of(
-                                                "CA_REFUSED_BY_CLIENTS",
-                                                "Clients refuse the certificates that {0} issues"
-                                                        + " ({1}): use another CA",
-                                                name(),
-                                                reason)
-                                        .at("pem"));
+                .map(reason ->
+                        Text.of(
+                                        "CA_REFUSED_BY_CLIENTS",
+                                        "Clients refuse the certificates that {0} issues"
+                                                + " ({1}): use another CA",
+                                        name(),
+                                        reason)
+                                .at("pem"));
     }
 
     private String name() {

@@ -121,13 +121,11 @@ final class TlsExchange implements ChannelListener {
             return;
         }
         String text = report.encode().put("state", state == null ? "" : state.encode()).encode();
-        sent.forEach(
-                (peer, last) -> {
-                    if (!text.equals(last.get())
-                            && open.send(peer, StandardCharsets.UTF_8.encode(text))) {
-                        last.set(text);
-                    }
-                });
+        sent.forEach((peer, last) -> {
+            if (!text.equals(last.get()) && open.send(peer, StandardCharsets.UTF_8.encode(text))) {
+                last.set(text);
+            }
+        });
     }
 
     void close() {

@@ -243,11 +243,10 @@ public final class TlsService implements NodeTls, AutoCloseable {
                     identity.chain());
             problems.add(directory.problem());
         }
-        otherPorts.forEach(
-                (setting, files) -> {
-                    chains.put(setting, files.get().identity().chain());
-                    problems.add(files.problem());
-                });
+        otherPorts.forEach((setting, files) -> {
+            chains.put(setting, files.get().identity().chain());
+            problems.add(files.problem());
+        });
         problems.removeIf(String::isEmpty);
         return new NodeReport(
                 setup.minimum(),

@@ -32,18 +32,17 @@ public final class BrokerConsumeStats {
 
     public byte[] encode() {
         List<Map.Entry<String, List<ConsumeStats>>> each = new ArrayList<>(groups.entrySet());
-        return JsonWriter.object(
-                out ->
-                        out.field("brokerAddr", brokerAddress)
-                                .objects(
-                                        "consumeStatsList",
-                                        each,
-                                        (group, in) ->
-                                                in.objects(
-                                                        group.getKey(),
-                                                        group.getValue(),
-                                                        ConsumeStats::write))
-                                .field("totalDiff", totalLag)
-                                .field("totalInflightDiff", 0));
+        return JsonWriter.object(out ->
+                out.field("brokerAddr", brokerAddress)
+                        .objects(
+                                "consumeStatsList",
+                                each,
+                                (group, in) ->
+                                        in.objects(
+                                                group.getKey(),
+                                                group.getValue(),
+                                                ConsumeStats::write))
+                        .field("totalDiff", totalLag)
+                        .field("totalInflightDiff", 0));
     }
 }

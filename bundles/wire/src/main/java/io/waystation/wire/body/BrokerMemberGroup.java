@@ -13,15 +13,14 @@ public final class BrokerMemberGroup {
      * @param addresses {@code host:port} by broker id, 0 = master; empty if the group is unknown
      */
     public static byte[] encode(String cluster, String brokerName, Map<Long, String> addresses) {
-        return JsonWriter.object(
-                body ->
-                        body.object(
-                                "brokerMemberGroup",
-                                group ->
-                                        group.field("cluster", cluster)
-                                                .field("brokerName", brokerName)
-                                                .object(
-                                                        BrokerData.ADDRESSES,
-                                                        in -> BrokerData.write(addresses, in))));
+        return JsonWriter.object(body ->
+                body.object(
+                        "brokerMemberGroup",
+                        group ->
+                                group.field("cluster", cluster)
+                                        .field("brokerName", brokerName)
+                                        .object(
+                                                BrokerData.ADDRESSES,
+                                                in -> BrokerData.write(addresses, in))));
     }
 }

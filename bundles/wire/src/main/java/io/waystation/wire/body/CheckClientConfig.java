@@ -27,11 +27,10 @@ public final class CheckClientConfig {
     }
 
     public byte[] encode() {
-        return JsonWriter.object(
-                out ->
-                        out.field("clientId", clientId)
-                                .field("group", group)
-                                .object("subscriptionData", subscription::write));
+        return JsonWriter.object(out ->
+                out.field("clientId", clientId)
+                        .field("group", group)
+                        .object("subscriptionData", subscription::write));
     }
 
     public String clientId() {

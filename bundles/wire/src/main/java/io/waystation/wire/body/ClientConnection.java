@@ -61,17 +61,13 @@ public final class ClientConnection {
      */
     public static byte[] encodeProducerTable(Map<String, List<ClientConnection>> groups) {
         Map<String, List<ClientConnection>> copy = new LinkedHashMap<>(groups);
-        return JsonWriter.object(
-                out ->
-                        out.object(
-                                "data",
-                                in ->
-                                        copy.forEach(
-                                                (group, members) ->
-                                                        in.objects(
-                                                                group,
-                                                                members,
-                                                                ClientConnection::writeProducer))));
+        return JsonWriter.object(out ->
+                out.object(
+                        "data",
+                        in ->
+                                copy.forEach((group, members) ->
+                                        in.objects(
+                                                group, members, ClientConnection::writeProducer))));
     }
 
     private void writeProducer(JsonWriter out) {
@@ -93,13 +89,12 @@ public final class ClientConnection {
         for (SubscriptionData subscription : group.subscriptions()) {
             byTopic.put(subscription.topic(), subscription);
         }
-        return JsonWriter.object(
-                out ->
-                        out.objects(CONNECTIONS, copy, ClientConnection::write)
-                                .field("consumeFromWhere", group.consumeFromWhere())
-                                .field("consumeType", group.consumeType())
-                                .field("messageModel", group.messageModel())
-                                .map("subscriptionTable", byTopic, SubscriptionData::write));
+        return JsonWriter.object(out ->
+                out.objects(CONNECTIONS, copy, ClientConnection::write)
+                        .field("consumeFromWhere", group.consumeFromWhere())
+                        .field("consumeType", group.consumeType())
+                        .field("messageModel", group.messageModel())
+                        .map("subscriptionTable", byTopic, SubscriptionData::write));
     }
 
     /** Decodes the connections of a producer or consumer connection list. */

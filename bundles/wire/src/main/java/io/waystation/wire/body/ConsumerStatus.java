@@ -26,17 +26,14 @@ public final class ConsumerStatus {
     /** Encodes the offsets of all members, by client id. */
     public static byte[] encode(Map<String, Map<MessageQueue, Long>> members) {
         Map<String, Map<MessageQueue, Long>> copy = new LinkedHashMap<>(members);
-        return JsonWriter.object(
-                out ->
-                        out.object(
-                                MEMBERS,
-                                in ->
-                                        copy.forEach(
-                                                (client, queues) ->
-                                                        in.queueMap(
-                                                                client,
-                                                                queues,
-                                                                (offset, to) ->
-                                                                        to.number(offset)))));
+        return JsonWriter.object(out ->
+                out.object(
+                        MEMBERS,
+                        in ->
+                                copy.forEach((client, queues) ->
+                                        in.queueMap(
+                                                client,
+                                                queues,
+                                                (offset, to) -> to.number(offset)))));
     }
 }

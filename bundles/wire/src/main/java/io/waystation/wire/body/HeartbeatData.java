@@ -43,16 +43,15 @@ public final class HeartbeatData {
     }
 
     public byte[] encode() {
-        return JsonWriter.object(
-                out ->
-                        out.field("clientID", clientId)
-                                .objects("consumerDataSet", consumers, ConsumerData::write)
-                                .field("heartbeatFingerprint", fingerprint)
-                                .objects(
-                                        "producerDataSet",
-                                        producerGroups,
-                                        (group, in) -> in.field("groupName", group))
-                                .field("withoutSub", withoutSubscriptions));
+        return JsonWriter.object(out ->
+                out.field("clientID", clientId)
+                        .objects("consumerDataSet", consumers, ConsumerData::write)
+                        .field("heartbeatFingerprint", fingerprint)
+                        .objects(
+                                "producerDataSet",
+                                producerGroups,
+                                (group, in) -> in.field("groupName", group))
+                        .field("withoutSub", withoutSubscriptions));
     }
 
     public String clientId() {

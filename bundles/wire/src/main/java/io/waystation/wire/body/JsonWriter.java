@@ -128,14 +128,13 @@ final class JsonWriter {
         return object(
                 name,
                 in ->
-                        values.forEach(
-                                (queue, value) -> {
-                                    in.separate();
-                                    in.inObject(queue::write);
-                                    in.out.append(':');
-                                    writer.write(value, in);
-                                    in.first = false;
-                                }));
+                        values.forEach((queue, value) -> {
+                            in.separate();
+                            in.inObject(queue::write);
+                            in.out.append(':');
+                            writer.write(value, in);
+                            in.first = false;
+                        }));
     }
 
     /** Writes a field whose name is a number without quotes, which is not standard JSON. */

@@ -37,12 +37,11 @@ public final class LockBatchRequest {
     }
 
     public byte[] encode() {
-        return JsonWriter.object(
-                out ->
-                        out.field("clientId", clientId)
-                                .field("consumerGroup", consumerGroup)
-                                .objects("mqSet", queues, MessageQueue::write)
-                                .field("onlyThisBroker", onlyThisBroker));
+        return JsonWriter.object(out ->
+                out.field("clientId", clientId)
+                        .field("consumerGroup", consumerGroup)
+                        .objects("mqSet", queues, MessageQueue::write)
+                        .field("onlyThisBroker", onlyThisBroker));
     }
 
     public String consumerGroup() {

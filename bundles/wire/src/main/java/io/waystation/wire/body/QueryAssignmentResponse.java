@@ -31,14 +31,13 @@ public final class QueryAssignmentResponse {
     }
 
     public byte[] encode() {
-        return JsonWriter.object(
-                out ->
-                        out.objects(
-                                FIELD,
-                                queues,
-                                (queue, each) ->
-                                        each.object("messageQueue", queue::write)
-                                                .field("mode", pop ? "POP" : "PULL")));
+        return JsonWriter.object(out ->
+                out.objects(
+                        FIELD,
+                        queues,
+                        (queue, each) ->
+                                each.object("messageQueue", queue::write)
+                                        .field("mode", pop ? "POP" : "PULL")));
     }
 
     public List<MessageQueue> queues() {

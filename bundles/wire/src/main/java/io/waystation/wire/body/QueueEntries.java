@@ -28,11 +28,10 @@ public final class QueueEntries {
     }
 
     public byte[] encode() {
-        return JsonWriter.object(
-                out ->
-                        out.field("maxQueueIndex", nextOffset)
-                                .field("minQueueIndex", minOffset)
-                                .objects("queueData", entries, Entry::write));
+        return JsonWriter.object(out ->
+                out.field("maxQueueIndex", nextOffset)
+                        .field("minQueueIndex", minOffset)
+                        .objects("queueData", entries, Entry::write));
     }
 
     private static final class Entry {

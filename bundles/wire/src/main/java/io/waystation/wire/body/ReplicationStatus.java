@@ -35,25 +35,22 @@ public final class ReplicationStatus {
      */
     public static byte[] encodeMaster(long maxOffset, List<Follower> followers) {
         long inSync = followers.stream().filter(follower -> follower.inSync).count();
-        return JsonWriter.object(
-                out ->
-                        out.field("master", true)
-                                .field("masterCommitLogMaxOffset", maxOffset)
-                                .field("inSyncSlaveNums", inSync)
-                                .objects(
-                                        "haConnectionInfo",
-                                        followers,
-                                        (follower, each) ->
-                                                each.field("addr", follower.address)
-                                                        .field("slaveAckOffset", follower.offset)
-                                                        .field("diff", maxOffset - follower.offset)
-                                                        .field("inSync", follower.inSync)
-                                                        .field(
-                                                                "transferredByteInSecond",
-                                                                follower.bytesPerSecond)
-                                                        .field(
-                                                                "transferFromWhere",
-                                                                follower.offset)));
+        return JsonWriter.object(out ->
+                out.field("master", true)
+                        .field("masterCommitLogMaxOffset", maxOffset)
+                        .field("inSyncSlaveNums", inSync)
+                        .objects(
+                                "haConnectionInfo",
+                                followers,
+                                (follower, each) ->
+                                        each.field("addr", follower.address)
+                                                .field("slaveAckOffset", follower.offset)
+                                                .field("diff", maxOffset - follower.offset)
+                                                .field("inSync", follower.inSync)
+                                                .field(
+                                                        "transferredByteInSecond",
+                                                        follower.bytesPerSecond)
+                                                .field("transferFromWhere", follower.offset)));
     }
 
     /**
@@ -70,20 +67,17 @@ public final class ReplicationStatus {
             long committedOffset,
             long bytesPerSecond,
             long lastTimeMs) {
-        return JsonWriter.object(
-                out ->
-                        out.field("master", false)
-                                .object(
-                                        "haClientRuntimeInfo",
-                                        in ->
-                                                in.field("masterAddr", master)
-                                                        .field("maxOffset", maxOffset)
-                                                        .field("masterFlushOffset", committedOffset)
-                                                        .field(
-                                                                "transferredByteInSecond",
-                                                                bytesPerSecond)
-                                                        .field("lastReadTimestamp", lastTimeMs)
-                                                        .field("lastWriteTimestamp", lastTimeMs)
-                                                        .field("activated", !master.isEmpty())));
+        return JsonWriter.object(out ->
+                out.field("master", false)
+                        .object(
+                                "haClientRuntimeInfo",
+                                in ->
+                                        in.field("masterAddr", master)
+                                                .field("maxOffset", maxOffset)
+                                                .field("masterFlushOffset", committedOffset)
+                                                .field("transferredByteInSecond", bytesPerSecond)
+                                                .field("lastReadTimestamp", lastTimeMs)
+                                                .field("lastWriteTimestamp", lastTimeMs)
+                                                .field("activated", !master.isEmpty())));
     }
 }

@@ -91,13 +91,12 @@ public final class SubscriptionData {
      */
     public static byte[] encodeAnswer(
             String group, String topic, @Nullable SubscriptionData subscription) {
-        return JsonWriter.object(
-                out -> {
-                    out.field("group", group).field("topic", topic);
-                    if (subscription != null) {
-                        out.object("subscriptionData", subscription::write);
-                    }
-                });
+        return JsonWriter.object(out -> {
+            out.field("group", group).field("topic", topic);
+            if (subscription != null) {
+                out.object("subscriptionData", subscription::write);
+            }
+        });
     }
 
     void write(JsonWriter out) {

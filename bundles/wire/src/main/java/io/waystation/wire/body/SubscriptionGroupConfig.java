@@ -119,10 +119,9 @@ public final class SubscriptionGroupConfig {
     public static byte[] encodeTable(
             Map<String, SubscriptionGroupConfig> groups, DataVersion version) {
         Map<String, SubscriptionGroupConfig> copy = new LinkedHashMap<>(groups);
-        return JsonWriter.object(
-                out ->
-                        out.object("dataVersion", version::write)
-                                .map(TABLE, copy, SubscriptionGroupConfig::write));
+        return JsonWriter.object(out ->
+                out.object("dataVersion", version::write)
+                        .map(TABLE, copy, SubscriptionGroupConfig::write));
     }
 
     void write(JsonWriter out) {

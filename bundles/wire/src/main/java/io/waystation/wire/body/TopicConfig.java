@@ -115,10 +115,8 @@ public final class TopicConfig {
     /** Encodes a table of topic settings, by topic name. */
     public static byte[] encodeTable(Map<String, TopicConfig> topics, DataVersion version) {
         Map<String, TopicConfig> copy = new LinkedHashMap<>(topics);
-        return JsonWriter.object(
-                out ->
-                        out.object("dataVersion", version::write)
-                                .map(TABLE, copy, TopicConfig::write));
+        return JsonWriter.object(out ->
+                out.object("dataVersion", version::write).map(TABLE, copy, TopicConfig::write));
     }
 
     void write(JsonWriter out) {

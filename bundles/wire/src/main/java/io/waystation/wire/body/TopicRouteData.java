@@ -42,15 +42,11 @@ public final class TopicRouteData {
     }
 
     private byte[] encode(boolean quotesIds) {
-        return JsonWriter.object(
-                out ->
-                        out.objects(
-                                        "brokerDatas",
-                                        brokers,
-                                        (broker, in) -> broker.write(in, quotesIds))
-                                .object("filterServerTable", none -> {})
-                                .field("orderTopicConf", orderTopicConf)
-                                .objects("queueDatas", queues, QueueData::write));
+        return JsonWriter.object(out ->
+                out.objects("brokerDatas", brokers, (broker, in) -> broker.write(in, quotesIds))
+                        .object("filterServerTable", none -> {})
+                        .field("orderTopicConf", orderTopicConf)
+                        .objects("queueDatas", queues, QueueData::write));
     }
 
     public List<BrokerData> brokers() {

@@ -32,10 +32,9 @@ public final class TopicStatsTable {
     }
 
     public byte[] encode() {
-        return JsonWriter.object(
-                out ->
-                        out.queueMap(FIELD, queues, (value, in) -> in.inObject(value::write))
-                                .field(PUT_TPS, putTps));
+        return JsonWriter.object(out ->
+                out.queueMap(FIELD, queues, (value, in) -> in.inObject(value::write))
+                        .field(PUT_TPS, putTps));
     }
 
     /** Returns the incoming rate in messages per second; 0 from brokers before 5.0. */

@@ -19,11 +19,10 @@ public final class TrafficStats {
     }
 
     public byte[] encode() {
-        return JsonWriter.object(
-                out ->
-                        out.object("statsDay", in -> write(in, day, DAY_S))
-                                .object("statsHour", in -> write(in, hour, HOUR_S))
-                                .object("statsMinute", in -> write(in, minute, MINUTE_S)));
+        return JsonWriter.object(out ->
+                out.object("statsDay", in -> write(in, day, DAY_S))
+                        .object("statsHour", in -> write(in, hour, HOUR_S))
+                        .object("statsMinute", in -> write(in, minute, MINUTE_S)));
     }
 
     private static void write(JsonWriter out, long count, int seconds) {

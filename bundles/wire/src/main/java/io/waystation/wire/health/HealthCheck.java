@@ -64,11 +64,10 @@ public final class HealthCheck {
             balancerChecks.incrementAndGet();
         }
         return isUp.get()
-                .handle(
-                        (up, failure) ->
-                                failure == null && up
-                                        ? response("200 OK", "UP")
-                                        : response("503 Service Unavailable", "DOWN"));
+                .handle((up, failure) ->
+                        failure == null && up
+                                ? response("200 OK", "UP")
+                                : response("503 Service Unavailable", "DOWN"));
     }
 
     String response(String status, String line) {

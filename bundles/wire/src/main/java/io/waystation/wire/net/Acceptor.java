@@ -60,14 +60,13 @@ public final class Acceptor implements AutoCloseable {
                                 })
                         .bind(address);
         CompletableFuture<Acceptor> opened = new CompletableFuture<>();
-        binding.addListener(
-                done -> {
-                    if (done.isSuccess()) {
-                        opened.complete(new Acceptor(binding.channel()));
-                    } else {
-                        opened.completeExceptionally(done.cause());
-                    }
-                });
+        binding.addListener(done -> {
+            if (done.isSuccess()) {
+                opened.complete(new Acceptor(binding.channel()));
+            } else {
+                opened.completeExceptionally(done.cause());
+            }
+        });
         return opened;
     }
 

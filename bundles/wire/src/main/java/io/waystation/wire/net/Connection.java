@@ -452,25 +452,22 @@ final class Connection extends ChannelInboundHandlerAdapter implements AcceptedC
 
     @Override
     public void onClose(Runnable listener) {
-        onLoop(
-                () -> {
-                    if (closed) {
-                        runGuarded(listener);
-                    } else {
-                        closeListeners.add(listener);
-                    }
-                });
+        onLoop(() -> {
+            if (closed) {
+                runGuarded(listener);
+            } else {
+                closeListeners.add(listener);
+            }
+        });
     }
 
     @Override
     public void close() {
-        onLoop(
-                () -> {
-                    flush();
-                    watchdog.closeSoon();
-                    channel.writeAndFlush(Unpooled.EMPTY_BUFFER)
-                            .addListener(ChannelFutureListener.CLOSE);
-                });
+        onLoop(() -> {
+            flush();
+            watchdog.closeSoon();
+            channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+        });
     }
 
     boolean isConnectedTo(InetAddress local) {
@@ -479,11 +476,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements AcceptedC
 
     /** Flushes a connection that a server has accepted, and closes it with a TCP reset. */
     void reset() {
-        onLoop(
-                () -> {
-                    flush();
-                    ResetOnCrash.reset(channel);
-                });
+        onLoop(() -> {
+            flush();
+            ResetOnCrash.reset(channel);
+        });
     }
 
     EventLoop eventLoop() {

@@ -189,11 +189,10 @@ public final class FlowControl {
                 next.task.run();
             }
         } finally {
-            post(
-                    () -> {
-                        isTaskRunning = false;
-                        runNext();
-                    });
+            post(() -> {
+                isTaskRunning = false;
+                runNext();
+            });
         }
     }
 

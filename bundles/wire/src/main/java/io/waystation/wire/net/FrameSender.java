@@ -176,11 +176,10 @@ final class FrameSender {
     }
 
     private void flushAfter(Runnable task) {
-        connection.onLoop(
-                () -> {
-                    task.run();
-                    flush();
-                });
+        connection.onLoop(() -> {
+            task.run();
+            flush();
+        });
     }
 
     private void register(RemotingCommand command, @Nullable PendingCall call) {

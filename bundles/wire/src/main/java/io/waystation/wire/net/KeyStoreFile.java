@@ -162,10 +162,8 @@ final class KeyStoreFile implements Supplier<SSLContext> {
             X509Certificate last = chain.get(i);
             all.stream()
                     .filter(each -> !chain.contains(each))
-                    .filter(
-                            each ->
-                                    each.getSubjectX500Principal()
-                                            .equals(last.getIssuerX500Principal()))
+                    .filter(each ->
+                            each.getSubjectX500Principal().equals(last.getIssuerX500Principal()))
                     .findFirst()
                     .ifPresent(chain::add);
         }

@@ -28,23 +28,19 @@ public interface RemotingChannel {
     /** Responds once a body is available. A {@link WireException} selects the code of a failure. */
     default void respondLater(RemotingCommand request, CompletableFuture<byte[]> body) {
         CompletableFuture<?> unused =
-                body.whenComplete(
-                        (bytes, thrown) -> {
-                            Throwable failure =
-                                    thrown instanceof CompletionException
-                                            ? thrown.getCause()
-                                            : thrown;
-                            if (thrown == null) {
-                                respond(request.response(ResponseCode.SUCCESS).withBody(bytes));
-                            } else if (failure instanceof WireException) {
-                                respond(((WireException) failure).response(request));
-                            } else {
-                                respond(
-                                        request.response(
-                                                ResponseCode.SYSTEM_ERROR,
-                                                String.valueOf(failure)));
-                            }
-                        });
+                body.whenComplete((bytes, thrown) -> {
+                    Throwable failure =
+                            thrown instanceof CompletionException ? thrown.getCause() : thrown;
+                    if (thrown == null) {
+                        respond(request.response(ResponseCode.SUCCESS).withBody(bytes));
+                    } else if (failure instanceof WireException) {
+                        respond(((WireException) failure).response(request));
+                    } else {
+                        respond(
+                                request.response(
+                                        ResponseCode.SYSTEM_ERROR, String.valueOf(failure)));
+                    }
+                });
     }
 
     /** Sends a one-way request. It is dropped if the channel is closed. */

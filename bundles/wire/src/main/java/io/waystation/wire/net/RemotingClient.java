@@ -128,12 +128,11 @@ public final class RemotingClient implements AutoCloseable {
             return opened;
         }
         ChannelFuture connecting = bootstrap(address, timeoutMs).connect(target);
-        connecting.addListener(
-                connected -> {
-                    if (connected.isSuccess() && options.followsDns() && target.equals(address)) {
-                        DnsWatch.add(connecting.channel(), target.getHostString());
-                    }
-                });
+        connecting.addListener(connected -> {
+            if (connected.isSuccess() && options.followsDns() && target.equals(address)) {
+                DnsWatch.add(connecting.channel(), target.getHostString());
+            }
+        });
         return whenOpen(connecting, address);
     }
 
@@ -141,25 +140,22 @@ public final class RemotingClient implements AutoCloseable {
             ChannelFuture connecting, InetSocketAddress address) {
         CompletableFuture<RemotingChannel> opened = new CompletableFuture<>();
         Channel channel = connecting.channel();
-        connecting.addListener(
-                connected -> {
-                    Future<?> handshake = channel.attr(HANDSHAKE).get();
-                    if (connected.isSuccess() && handshake != null) {
-                        handshake.addListener(
-                                done ->
-                                        finish(
-                                                opened,
-                                                channel,
-                                                address,
-                                                done.isSuccess()
-                                                        ? null
-                                                        : new SSLException(
-                                                                explainHandshake(done.cause()),
-                                                                done.cause())));
-                    } else {
-                        finish(opened, channel, address, connected.cause());
-                    }
-                });
+        connecting.addListener(connected -> {
+            Future<?> handshake = channel.attr(HANDSHAKE).get();
+            if (connected.isSuccess() && handshake != null) {
+                handshake.addListener(done ->
+                        finish(
+                                opened,
+                                channel,
+                                address,
+                                done.isSuccess()
+                                        ? null
+                                        : new SSLException(
+                                                explainHandshake(done.cause()), done.cause())));
+            } else {
+                finish(opened, channel, address, connected.cause());
+            }
+        });
         return opened;
     }
 

@@ -46,14 +46,13 @@ public final class SubscriptionMatch {
     public static List<SubscriptionMatch> decode(byte[] body) {
         List<SubscriptionMatch> matches = new ArrayList<>();
         TextTable.decode(body)
-                .forEach(
-                        (group, value) ->
-                                matches.add(
-                                        new SubscriptionMatch(
-                                                group,
-                                                value.substring(2),
-                                                value.charAt(0) == '1',
-                                                value.charAt(1) == '1')));
+                .forEach((group, value) ->
+                        matches.add(
+                                new SubscriptionMatch(
+                                        group,
+                                        value.substring(2),
+                                        value.charAt(0) == '1',
+                                        value.charAt(1) == '1')));
         return matches;
     }
 

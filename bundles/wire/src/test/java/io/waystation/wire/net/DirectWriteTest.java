@@ -62,10 +62,8 @@ class DirectWriteTest {
                 RawClient peer = new RawClient(server.address())) {
             RemotingChannel channel = connect(peer);
             blockIoThread();
-            IoThreads.together(
-                    () ->
-                            IntStream.range(0, 16)
-                                    .forEach(i -> channel.sendOneWay(numbered(0, i, 100))));
+            IoThreads.together(() ->
+                    IntStream.range(0, 16).forEach(i -> channel.sendOneWay(numbered(0, i, 100))));
             for (int i = 0; i < 16; i++) {
                 assertFrame(peer.receive(), i);
             }
@@ -82,11 +80,10 @@ class DirectWriteTest {
             accepted = new CompletableFuture<>();
             RemotingChannel toSecond = connect(second);
             blockIoThread();
-            IoThreads.together(
-                    () -> {
-                        toFirst.sendOneWay(numbered(0, 1, 100));
-                        toSecond.sendOneWay(numbered(0, 2, 100));
-                    });
+            IoThreads.together(() -> {
+                toFirst.sendOneWay(numbered(0, 1, 100));
+                toSecond.sendOneWay(numbered(0, 2, 100));
+            });
             unblock.complete(null);
             assertFrame(second.receive(), 2);
             assertFrame(first.receive(), 1);
@@ -117,12 +114,11 @@ class DirectWriteTest {
         try (RemotingServer server = start(threads);
                 RawClient peer = new RawClient(server.address())) {
             RemotingChannel channel = connect(peer);
-            IoThreads.together(
-                    () -> {
-                        for (int i = 0; i < 3_000; i++) {
-                            channel.sendOneWay(numbered(0, i, 4_001));
-                        }
-                    });
+            IoThreads.together(() -> {
+                for (int i = 0; i < 3_000; i++) {
+                    channel.sendOneWay(numbered(0, i, 4_001));
+                }
+            });
             blockIoThread();
             // The socket is full, and the I/O thread holds the other frames. Reading makes room.
             int read = 0;
@@ -145,10 +141,9 @@ class DirectWriteTest {
             RemotingChannel channel = connect(peer);
             var senders =
                     IntStream.range(0, 2)
-                            .mapToObj(
-                                    sender ->
-                                            Thread.ofPlatform()
-                                                    .start(() -> sendMixed(channel, sender, count)))
+                            .mapToObj(sender ->
+                                    Thread.ofPlatform()
+                                            .start(() -> sendMixed(channel, sender, count)))
                             .toList();
             int[] next = new int[senders.size()];
             for (int i = 0; i < count * senders.size(); i++) {
@@ -223,11 +218,10 @@ class DirectWriteTest {
     private void blockIoThread() {
         CompletableFuture<Void> blocked = new CompletableFuture<>();
         threads.next()
-                .execute(
-                        () -> {
-                            blocked.complete(null);
-                            unblock.join();
-                        });
+                .execute(() -> {
+                    blocked.complete(null);
+                    unblock.join();
+                });
         LoopbackPair.get(blocked);
     }
 

@@ -203,16 +203,15 @@ class HardeningTest {
             Thread flood =
                     Thread.ofPlatform()
                             .daemon()
-                            .start(
-                                    () -> {
-                                        try {
-                                            for (int i = 0; i < requests; i++) {
-                                                nonReading.send(request);
-                                            }
-                                        } catch (IOException e) {
-                                            Thread.currentThread().interrupt();
-                                        }
-                                    });
+                            .start(() -> {
+                                try {
+                                    for (int i = 0; i < requests; i++) {
+                                        nonReading.send(request);
+                                    }
+                                } catch (IOException e) {
+                                    Thread.currentThread().interrupt();
+                                }
+                            });
             LoopbackPair.await("stalled and closed", () -> log.lines().size() == 1);
             assertTrue(log.lines().get(0).contains("has read nothing"), log.lines().toString());
             // The server may serve the requests that it had already read when it paused reading,

@@ -118,12 +118,11 @@ final class PipeTest {
         return channel.call(
                         RemotingCommand.request(RequestCode.HEART_BEAT).withBody(new byte[bytes]),
                         60_000)
-                .thenApply(
-                        response -> {
-                            int length = response.requiredInt("length");
-                            response.release();
-                            return length;
-                        });
+                .thenApply(response -> {
+                    int length = response.requiredInt("length");
+                    response.release();
+                    return length;
+                });
     }
 
     @Test

@@ -66,11 +66,8 @@ class ProxyHeaderTest {
             channel.writeInbound(bytes(all.substring(0, split)), bytes(all.substring(split)));
             StringBuilder passed = new StringBuilder();
             channel.inboundMessages()
-                    .forEach(
-                            part ->
-                                    passed.append(
-                                            ((ByteBuf) part)
-                                                    .toString(StandardCharsets.ISO_8859_1)));
+                    .forEach(part ->
+                            passed.append(((ByteBuf) part).toString(StandardCharsets.ISO_8859_1)));
             assertEquals(DATA, passed.toString());
             assertEquals(expected, ProxyHeader.clientOf(channel));
             channel.finishAndReleaseAll();

@@ -292,11 +292,10 @@ class RemotingTest {
                         channel.call(
                                         RemotingCommand.request(326).withBody(BODY),
                                         LoopbackPair.CALL_MS)
-                                .thenAccept(
-                                        reply ->
-                                                channel.respond(
-                                                        request.response(reply.code())
-                                                                .withBody(reply.body())));
+                                .thenAccept(reply ->
+                                        channel.respond(
+                                                request.response(reply.code())
+                                                        .withBody(reply.body())));
         try (LoopbackPair pair =
                 new LoopbackPair(server, LoopbackPair::echo, new RemotingOptions())) {
             RemotingCommand response = call(pair.connect(), RemotingCommand.request(1));

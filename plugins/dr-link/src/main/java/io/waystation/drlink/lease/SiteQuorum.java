@@ -63,19 +63,18 @@ public record SiteQuorum(Member witness, List<Member> mirrorNodes) {
         AtomicInteger refused = new AtomicInteger();
         int needed = mirrorNodes.size() / 2 + 1;
         for (Member node : mirrorNodes) {
-            var unused =
+            var _ =
                     node.requestVote(ballot)
-                            .thenAccept(
-                                    vote -> {
-                                        boolean decides =
-                                                vote == Vote.ACCEPTED
-                                                        ? accepted.incrementAndGet() >= needed
-                                                        : refused.incrementAndGet()
-                                                                > mirrorNodes.size() - needed;
-                                        if (decides) {
-                                            result.complete(vote);
-                                        }
-                                    });
+                            .thenAccept(vote -> {
+                                boolean decides =
+                                        vote == Vote.ACCEPTED
+                                                ? accepted.incrementAndGet() >= needed
+                                                : refused.incrementAndGet()
+                                                        > mirrorNodes.size() - needed;
+                                if (decides) {
+                                    result.complete(vote);
+                                }
+                            });
         }
         return result;
     }

@@ -20,14 +20,13 @@ final class Deadline implements AutoCloseable {
 
     private static CompletableFuture<Boolean> start(long timeoutMs, Runnable onExpiry) {
         CompletableFuture<Boolean> isMet = new CompletableFuture<>();
-        var unused =
+        var _ =
                 isMet.completeOnTimeout(false, timeoutMs, TimeUnit.MILLISECONDS)
-                        .thenAccept(
-                                inTime -> {
-                                    if (!inTime) {
-                                        onExpiry.run();
-                                    }
-                                });
+                        .thenAccept(inTime -> {
+                            if (!inTime) {
+                                onExpiry.run();
+                            }
+                        });
         return isMet;
     }
 

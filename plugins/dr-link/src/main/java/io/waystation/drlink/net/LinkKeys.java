@@ -93,12 +93,11 @@ public final class LinkKeys {
             current = next;
             open = new HashMap<>(connections);
         }
-        open.forEach(
-                (socket, chain) -> {
-                    if (!next.trusts(chain)) {
-                        close(socket);
-                    }
-                });
+        open.forEach((socket, chain) -> {
+            if (!next.trusts(chain)) {
+                close(socket);
+            }
+        });
     }
 
     private static void close(Socket socket) {

@@ -155,11 +155,8 @@ public final class LinkCodec {
             out.list(
                     report.votes().entrySet(),
                     (to, vote) ->
-                            to.section(
-                                    fields ->
-                                            putPromise(
-                                                    fields.number(vote.getKey()),
-                                                    vote.getValue())));
+                            to.section(fields ->
+                                    putPromise(fields.number(vote.getKey()), vote.getValue())));
         }
     }
 

@@ -39,12 +39,11 @@ public record RemoteSettings(List<Section> sections) {
     /** Replaces each section for which there is a substitute with the same name and version. */
     private static List<Section> replace(List<Section> sections, List<Section> substitutes) {
         return sections.stream()
-                .map(
-                        section ->
-                                substitutes.stream()
-                                        .filter(other -> isSameVersion(section, other))
-                                        .findFirst()
-                                        .orElse(section))
+                .map(section ->
+                        substitutes.stream()
+                                .filter(other -> isSameVersion(section, other))
+                                .findFirst()
+                                .orElse(section))
                 .toList();
     }
 

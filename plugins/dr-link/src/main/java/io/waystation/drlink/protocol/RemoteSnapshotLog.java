@@ -172,13 +172,12 @@ public final class RemoteSnapshotLog implements SnapshotLog {
 
     static Batch batch(PacketReader in) {
         return new Batch(
-                in.list(
-                        from ->
-                                new LogFrame(
-                                        from.number(),
-                                        new Term(from.number()),
-                                        FrameKind.of((byte) from.number()),
-                                        from.bytes())),
+                in.list(from ->
+                        new LogFrame(
+                                from.number(),
+                                new Term(from.number()),
+                                FrameKind.of((byte) from.number()),
+                                from.bytes())),
                 in.list(from -> new OffsetGap(from.number(), from.number(), from.number())));
     }
 

@@ -61,11 +61,9 @@ public final class MirrorAppender {
         LogPoint after;
         boolean isWorking;
         synchronized (this) {
-            await(
-                    () ->
-                            uncommittedAppends < UNCOMMITTED_APPENDS_MAX
-                                    && received.bytes() - committed.bytes()
-                                            < UNCOMMITTED_BYTES_MAX);
+            await(() ->
+                    uncommittedAppends < UNCOMMITTED_APPENDS_MAX
+                            && received.bytes() - committed.bytes() < UNCOMMITTED_BYTES_MAX);
             after = received;
             isWorking = !committed.equals(start) || (records.isEmpty() && uncommittedAppends == 0);
         }
@@ -87,7 +85,7 @@ public final class MirrorAppender {
         if (uncommittedAppends++ == 0) {
             progressNs = System.nanoTime();
         }
-        var unused = result.whenComplete((_, cause) -> completed(end, cause));
+        var _ = result.whenComplete((_, cause) -> completed(end, cause));
     }
 
     private synchronized void completed(LogPoint end, @Nullable Throwable cause) {

@@ -150,11 +150,10 @@ public final class RecordSender {
     private SiteStatus requireMaster() {
         return group.status()
                 .filter(SiteStatus::isMaster)
-                .orElseThrow(
-                        () ->
-                                new WaystationException(
-                                        Category.RETRY,
-                                        "The primary's master of group %s has changed"
-                                                .formatted(group.name())));
+                .orElseThrow(() ->
+                        new WaystationException(
+                                Category.RETRY,
+                                "The primary's master of group %s has changed"
+                                        .formatted(group.name())));
     }
 }

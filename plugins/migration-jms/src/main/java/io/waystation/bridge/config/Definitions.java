@@ -62,22 +62,18 @@ public record Definitions(List<RemoteBroker> brokers, List<Bridge> bridges) {
 
     public RemoteBroker broker(String name) {
         return findBroker(name)
-                .orElseThrow(
-                        () ->
-                                Reason.NOT_FOUND.because(
-                                        "BRIDGE_BROKER_UNKNOWN",
-                                        "Remote broker {0} does not exist",
-                                        name));
+                .orElseThrow(() ->
+                        Reason.NOT_FOUND.because(
+                                "BRIDGE_BROKER_UNKNOWN", "Remote broker {0} does not exist", name));
     }
 
     public Bridge bridge(String name) {
         return bridges.stream()
                 .filter(each -> each.name().equals(name))
                 .findFirst()
-                .orElseThrow(
-                        () ->
-                                Reason.NOT_FOUND.because(
-                                        "BRIDGE_UNKNOWN", "Bridge {0} does not exist", name));
+                .orElseThrow(() ->
+                        Reason.NOT_FOUND.because(
+                                "BRIDGE_UNKNOWN", "Bridge {0} does not exist", name));
     }
 
     /** Returns the inbound bridge that receives what an outbound one publishes. */

@@ -63,11 +63,10 @@ public record RemoteBroker(
     public RemoteBroker replacing(RemoteBroker old) {
         RemoteBroker shown = old.masked();
         Map<String, String> merged = new HashMap<>(properties);
-        merged.replaceAll(
-                (key, value) ->
-                        value.equals(shown.properties.get(key))
-                                ? old.properties.getOrDefault(key, value)
-                                : value);
+        merged.replaceAll((key, value) ->
+                value.equals(shown.properties.get(key))
+                        ? old.properties.getOrDefault(key, value)
+                        : value);
         return new RemoteBroker(
                 name,
                 url.equals(shown.url) ? old.url : url,
@@ -120,7 +119,7 @@ public record RemoteBroker(
                     .at("url");
         }
         try {
-            ClassAllowList unused = ClassAllowList.parse(allowedClasses);
+            ClassAllowList _ = ClassAllowList.parse(allowedClasses);
         } catch (IllegalArgumentException e) {
             throw Reason.INVALID
                     .because(

@@ -64,11 +64,9 @@ public record HomeDestinations(HomeLink link) {
     public boolean isDrained(JmsAddress topic, String subscription) {
         // In this order, because a message that arrives in between is then counted.
         return list(JmsCommand.LIST_DESTINATIONS, topic).stream()
-                        .allMatch(
-                                each ->
-                                        Objects.equals(
-                                                each.get(JmsField.PROPERTIES).get("awaitsMessages"),
-                                                false))
+                        .allMatch(each ->
+                                Objects.equals(
+                                        each.get(JmsField.PROPERTIES).get("awaitsMessages"), false))
                 && depth(topic, subscription) == 0;
     }
 
@@ -89,21 +87,18 @@ public record HomeDestinations(HomeLink link) {
 
     public void unsubscribe(JmsAddress topic, String name) {
         subscription(topic, name)
-                .forEach(
-                        each ->
-                                link.manage(
-                                        JmsCommand.DELETE_SUBSCRIPTION,
-                                        JmsCalls.withArguments(
-                                                new JmsFields(),
-                                                Map.of("id", number(each, "id")))));
+                .forEach(each ->
+                        link.manage(
+                                JmsCommand.DELETE_SUBSCRIPTION,
+                                JmsCalls.withArguments(
+                                        new JmsFields(), Map.of("id", number(each, "id")))));
     }
 
     private Stream<JmsFields> subscription(JmsAddress topic, String name) {
         return list(JmsCommand.LIST_SUBSCRIPTIONS, topic).stream()
-                .filter(
-                        each ->
-                                name.equals(each.find(JmsField.NAME))
-                                        && each.get(JmsField.CLIENT_ID, "").isEmpty());
+                .filter(each ->
+                        name.equals(each.find(JmsField.NAME))
+                                && each.get(JmsField.CLIENT_ID, "").isEmpty());
     }
 
     private List<JmsFields> list(JmsCommand command, JmsAddress address) {

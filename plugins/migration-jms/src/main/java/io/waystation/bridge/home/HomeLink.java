@@ -72,14 +72,13 @@ public final class HomeLink implements AutoCloseable {
 
     /** Sends a request without waiting. If it fails, the link closes. */
     public void post(JmsOperation operation, JmsFields fields) {
-        Future<?> unused =
+        Future<?> _ =
                 submit(operation, fields, CALL_TIMEOUT_MS)
-                        .whenComplete(
-                                (_, failure) -> {
-                                    if (failure != null) {
-                                        channel.close();
-                                    }
-                                });
+                        .whenComplete((_, failure) -> {
+                            if (failure != null) {
+                                channel.close();
+                            }
+                        });
     }
 
     public JmsFields manage(JmsCommand command, JmsFields fields) {

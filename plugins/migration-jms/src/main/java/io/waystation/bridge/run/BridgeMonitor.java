@@ -49,11 +49,9 @@ public final class BridgeMonitor implements AutoCloseable {
         try {
             statuses =
                     source.get().stream()
-                            .filter(
-                                    each ->
-                                            !isReadyOnStandby(each)
-                                                    && (each.node().isEmpty()
-                                                            || each.node().equals(self)))
+                            .filter(each ->
+                                    !isReadyOnStandby(each)
+                                            && (each.node().isEmpty() || each.node().equals(self)))
                             .toList();
         } catch (ManagementException e) {
             // The node raises an alarm of its own for secrets that it cannot read.
@@ -124,17 +122,14 @@ public final class BridgeMonitor implements AutoCloseable {
             @Override
             public List<PluginMetric> metrics() {
                 return statuses.stream()
-                        .filter(
-                                each ->
-                                        each.state() != State.STANDBY
-                                                && value.applyAsLong(each) >= 0)
-                        .map(
-                                each ->
-                                        new PluginMetric(
-                                                name,
-                                                help,
-                                                Map.of("bridge", each.bridge().name()),
-                                                (double) value.applyAsLong(each)))
+                        .filter(each ->
+                                each.state() != State.STANDBY && value.applyAsLong(each) >= 0)
+                        .map(each ->
+                                new PluginMetric(
+                                        name,
+                                        help,
+                                        Map.of("bridge", each.bridge().name()),
+                                        (double) value.applyAsLong(each)))
                         .toList();
             }
         };

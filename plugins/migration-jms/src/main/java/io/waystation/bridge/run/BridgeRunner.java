@@ -241,7 +241,7 @@ final class BridgeRunner {
             failure.ifPresent(this::reportFailure);
         } finally {
             // The interrupt that stops this thread must not cut the lanes' last batches short.
-            boolean unused = Thread.interrupted();
+            boolean _ = Thread.interrupted();
         }
     }
 
@@ -249,7 +249,7 @@ final class BridgeRunner {
         backlog = bridge.movesInbound() ? -1 : side.backlog();
         setAside = side.setAside();
         // It remembers an empty destination, which a later deletion may never find.
-        long unused = side.possibleRequests();
+        long _ = side.possibleRequests();
     }
 
     private void close(Connection remote) throws InterruptedException {

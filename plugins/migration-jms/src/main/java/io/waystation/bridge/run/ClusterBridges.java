@@ -81,10 +81,8 @@ public final class ClusterBridges {
                                 : reportedByMaster(started));
         all.bridges().stream()
                 .filter(Bridge::stopped)
-                .forEach(
-                        each ->
-                                statuses.add(
-                                        BridgeStatus.unmeasured(each, State.STOPPED, STOPPED)));
+                .forEach(each ->
+                        statuses.add(BridgeStatus.unmeasured(each, State.STOPPED, STOPPED)));
         statuses.sort(Comparator.comparing(each -> each.bridge().name()));
         return statuses;
     }
@@ -110,12 +108,10 @@ public final class ClusterBridges {
                     calls.call(home.find().node(), STATUS, "").list.stream()
                             .collect(Collectors.toMap(BridgeStatus::bridge, each -> each));
             return bridges.stream()
-                    .map(
-                            each ->
-                                    reported.getOrDefault(
-                                            each,
-                                            BridgeStatus.unmeasured(
-                                                    each, State.STARTING, Text.EMPTY)))
+                    .map(each ->
+                            reported.getOrDefault(
+                                    each,
+                                    BridgeStatus.unmeasured(each, State.STARTING, Text.EMPTY)))
                     .toList();
         } catch (ManagementException e) {
             Text problem =
@@ -184,7 +180,7 @@ public final class ClusterBridges {
         if (home.isAtOtherSite()) {
             Definitions.change(store, all -> all.withoutBridge(all.bridge(name).name()));
         } else {
-            String unused = calls.call(home.find().node(), DELETE, new Deletion(name, force));
+            String _ = calls.call(home.find().node(), DELETE, new Deletion(name, force));
             store.refreshIfPossible();
         }
     }

@@ -98,10 +98,9 @@ public final class LocalBridges implements AutoCloseable {
         HomeMaster.Location master = isIdle ? null : home.find();
         Map<String, Assignment> desired = assignments(master);
         runners.values()
-                .removeIf(
-                        runner ->
-                                (runner.isStopping() || !desired.containsValue(runner.assignment))
-                                        && runner.stop());
+                .removeIf(runner ->
+                        (runner.isStopping() || !desired.containsValue(runner.assignment))
+                                && runner.stop());
         moved.keySet().retainAll(desired.keySet());
         startMissing(master);
     }
@@ -127,10 +126,8 @@ public final class LocalBridges implements AutoCloseable {
     /** An outbound bridge must announce its messages for as long as its opposite receives them. */
     private Stream<BridgeRunner> oppositesOf(Bridge inbound) {
         return runners.values().stream()
-                .filter(
-                        each ->
-                                inbound.movesInbound()
-                                        && inbound.isOppositeOf(each.assignment.bridge()));
+                .filter(each ->
+                        inbound.movesInbound() && inbound.isOppositeOf(each.assignment.bridge()));
     }
 
     private Map<String, Assignment> assignments(HomeMaster.@Nullable Location master) {

@@ -65,7 +65,7 @@ public final class VendorClients {
         for (String sha256 : used) {
             try {
                 if (!copied.contains(sha256)) {
-                    Path unused = jars.fetch(sha256);
+                    Path _ = jars.fetch(sha256);
                     copied.add(sha256);
                 }
             } catch (ManagementException e) {
@@ -84,22 +84,21 @@ public final class VendorClients {
 
     /** Unloads the clients of all other brokers. The garbage collector closes their jars. */
     void retain(Collection<RemoteBroker> used) {
-        loaded.forEach(
-                (broker, loading) -> {
-                    if (!used.contains(broker)
-                            && loading.isDone()
-                            && loaded.remove(broker, loading)
-                            && loading.state() == Future.State.SUCCESS) {
-                        try {
-                            loading.resultNow().stopThreads();
-                        } catch (ReflectiveOperationException | LinkageError e) {
-                            LOG.warn(
-                                    "Failed to stop the former client of {}: {}",
-                                    broker.name(),
-                                    VendorErrors.summary(e));
-                        }
-                    }
-                });
+        loaded.forEach((broker, loading) -> {
+            if (!used.contains(broker)
+                    && loading.isDone()
+                    && loaded.remove(broker, loading)
+                    && loading.state() == Future.State.SUCCESS) {
+                try {
+                    loading.resultNow().stopThreads();
+                } catch (ReflectiveOperationException | LinkageError e) {
+                    LOG.warn(
+                            "Failed to stop the former client of {}: {}",
+                            broker.name(),
+                            VendorErrors.summary(e));
+                }
+            }
+        });
     }
 
     /** Returns the client that all bridges of a broker share. */
@@ -122,33 +121,31 @@ public final class VendorClients {
     private VendorClient load(RemoteBroker broker) {
         Map<String, Path> files = new HashMap<>();
         broker.files()
-                .forEach(
-                        (name, sha256) -> {
-                            try {
-                                files.put(name, jars.fetch(sha256));
-                            } catch (ManagementException e) {
-                                throw Reason.FAILED
-                                        .because(
-                                                "BRIDGE_FILE_LOST",
-                                                "No reachable node has the file {0} of {1}. Upload"
-                                                        + " it again",
-                                                name,
-                                                broker.name())
-                                        .causedBy(e);
-                            }
-                        });
+                .forEach((name, sha256) -> {
+                    try {
+                        files.put(name, jars.fetch(sha256));
+                    } catch (ManagementException e) {
+                        throw Reason.FAILED
+                                .because(
+                                        "BRIDGE_FILE_LOST",
+                                        "No reachable node has the file {0} of {1}. Upload"
+                                                + " it again",
+                                        name,
+                                        broker.name())
+                                .causedBy(e);
+                    }
+                });
         return new VendorClient(broker, files);
     }
 
     /** Runs work on a new connection, with a time limit, because some clients wait for ever. */
     String call(RemoteBroker broker, Work work) {
         FutureTask<String> task =
-                new FutureTask<>(
-                        () -> {
-                            try (Connection connection = of(broker).connect()) {
-                                return work.run(connection);
-                            }
-                        });
+                new FutureTask<>(() -> {
+                    try (Connection connection = of(broker).connect()) {
+                        return work.run(connection);
+                    }
+                });
         Thread.ofPlatform().daemon().name("bridge-call").start(task);
         try {
             return task.get(CALL_TIMEOUT_S, TimeUnit.SECONDS);

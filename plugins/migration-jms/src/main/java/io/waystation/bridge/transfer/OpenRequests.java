@@ -101,23 +101,20 @@ final class OpenRequests {
         int slot =
                 IntStream.range(0, SLOTS)
                         .boxed()
-                        .filter(
-                                each ->
-                                        replyTo.equals(latest.get(each))
-                                                || requesters.get(each).containsKey(replyTo))
+                        .filter(each ->
+                                replyTo.equals(latest.get(each))
+                                        || requesters.get(each).containsKey(replyTo))
                         .findFirst()
-                        .or(
-                                () ->
-                                        IntStream.range(0, SLOTS)
-                                                .boxed()
-                                                .filter(each -> !latest.containsKey(each))
-                                                .findFirst())
-                        .orElseGet(
-                                () ->
-                                        Collections.min(
-                                                latest.keySet(),
-                                                Comparator.comparing(
-                                                        each -> requesters.get(each).size())));
+                        .or(() ->
+                                IntStream.range(0, SLOTS)
+                                        .boxed()
+                                        .filter(each -> !latest.containsKey(each))
+                                        .findFirst())
+                        .orElseGet(() ->
+                                Collections.min(
+                                        latest.keySet(),
+                                        Comparator.comparingInt(
+                                                each -> requesters.get(each).size())));
         latest.putLast(slot, replyTo);
         return slot;
     }

@@ -46,10 +46,8 @@ final class Receipts {
         static Key of(String id, JmsFields envelope) {
             Map<String, String> properties = new TreeMap<>();
             Marks.properties(envelope)
-                    .forEach(
-                            (name, value) ->
-                                    properties.put(
-                                            name, Arrays.deepToString(new Object[] {value})));
+                    .forEach((name, value) ->
+                            properties.put(name, Arrays.deepToString(new Object[] {value})));
             // The provider's own properties can differ between two deliveries.
             properties.keySet().removeIf(name -> name.startsWith("JMS"));
             List<?> headers =

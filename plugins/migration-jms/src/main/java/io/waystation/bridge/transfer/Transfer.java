@@ -249,11 +249,10 @@ public final class Transfer implements AutoCloseable {
 
     private long sumOfInbound(ToLongFunction<InboundLane> figure) {
         return lanes.keySet().stream()
-                .mapToLong(
-                        each ->
-                                each instanceof InboundLane lane && !lane.movesReplies()
-                                        ? figure.applyAsLong(lane)
-                                        : 0)
+                .mapToLong(each ->
+                        each instanceof InboundLane lane && !lane.movesReplies()
+                                ? figure.applyAsLong(lane)
+                                : 0)
                 .sum();
     }
 
@@ -268,7 +267,7 @@ public final class Transfer implements AutoCloseable {
 
     /** Waits for the transfer to end, and returns the cause if it has failed. */
     public Optional<Throwable> awaitFailure(Duration timeout) throws InterruptedException {
-        boolean unused = ended.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        boolean _ = ended.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
         return Optional.ofNullable(failure.get());
     }
 

@@ -141,10 +141,8 @@ public final class BridgesView extends LiveView<BridgesView.Content> {
                                 LinkedHashMap::new,
                                 Collectors.mapping(
                                         row -> row.bridge().name(), Collectors.joining(", "))))
-                .forEach(
-                        (problem, names) ->
-                                problems.add(
-                                        problem(names + ": " + ErrorMessages.translate(problem))));
+                .forEach((problem, names) ->
+                        problems.add(problem(names + ": " + ErrorMessages.translate(problem))));
     }
 
     static Paragraph problem(String text) {

@@ -147,10 +147,8 @@ record BrokerDialogs(ConsoleView view) {
         upload.setUploadButton(new Button(view.getTranslation("bridges.upload")));
         upload.setDropLabel(new Span(view.getTranslation("bridges.drop")));
         upload.setMaxFileSize(PluginFile.BYTES_MAX);
-        upload.addFileRejectedListener(
-                event ->
-                        refuse.accept(
-                                event.getFileName(), view.getTranslation("bridges.tooLarge")));
+        upload.addFileRejectedListener(event ->
+                refuse.accept(event.getFileName(), view.getTranslation("bridges.tooLarge")));
         new Form(view, view.getTranslation("bridges.filesOf", broker.name()))
                 .wide()
                 .with(

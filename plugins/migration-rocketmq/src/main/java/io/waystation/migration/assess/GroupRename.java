@@ -35,7 +35,7 @@ public record GroupRename(
      */
     public boolean run(String group, String name) {
         try {
-            GroupName unused = new GroupName(name);
+            GroupName _ = new GroupName(name);
         } catch (IllegalArgumentException e) {
             throw new ManagementException(Reason.INVALID, Text.of(e), e).at("name");
         }
@@ -78,11 +78,10 @@ public record GroupRename(
         GroupTopics topics = cluster.admin().topicsOf(group);
         List<String> used =
                 topics.all().keySet().stream()
-                        .filter(
-                                topic ->
-                                        !Names.isSystemTopic(topic)
-                                                && (topics.messages(topic) > 0
-                                                        || topics.waiting(topic) != 0))
+                        .filter(topic ->
+                                !Names.isSystemTopic(topic)
+                                        && (topics.messages(topic) > 0
+                                                || topics.waiting(topic) != 0))
                         .sorted()
                         .collect(Collectors.toCollection(ArrayList::new));
         if (topics.drainStatus().hasJmsData()) {

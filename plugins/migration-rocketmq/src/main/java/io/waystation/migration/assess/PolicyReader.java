@@ -25,7 +25,7 @@ record PolicyReader(ImportPlan plan, String name) {
             Comparator.comparing(Rule::isDefault)
                     .thenComparing(rule -> rule.type.equals(ANY))
                     .thenComparing(rule -> rule.pattern.endsWith(ANY))
-                    .thenComparing(rule -> -rule.pattern.length())
+                    .thenComparingInt(rule -> -rule.pattern.length())
                     .thenComparing(Rule::allows);
 
     private record Rule(

@@ -33,10 +33,8 @@ public record SettingsComparison(EffectiveSettings effective, NodeSettings nodes
             Setting setting = each.getValue();
             Set<String> there =
                     source.masters().keySet().stream()
-                            .map(
-                                    broker ->
-                                            source.settings(broker)
-                                                    .getOrDefault(each.getKey(), UNKNOWN))
+                            .map(broker ->
+                                    source.settings(broker).getOrDefault(each.getKey(), UNKNOWN))
                             .map(setting::normalize)
                             .collect(Collectors.toCollection(TreeSet::new));
             Set<String> here =
@@ -119,7 +117,7 @@ public record SettingsComparison(EffectiveSettings effective, NodeSettings nodes
             changes.put(each.key(), each.sourceValue());
         }
         if (!changes.isEmpty()) {
-            var unused = nodes.preview(List.of(), changes);
+            var _ = nodes.preview(List.of(), changes);
         }
         return changes;
     }

@@ -40,16 +40,15 @@ public record SourceDefinitions(Brokers source, ImportPlan plan) {
             if (body.path("topicConfigTable") instanceof ObjectNode table) {
                 table.fieldNames().forEachRemaining(names::add);
                 body.path("topicQueueMappingDetailMap")
-                        .forEachEntry(
-                                (topic, _) -> {
-                                    table.remove(topic);
-                                    plan.report()
-                                            .add(
-                                                    Kind.TOPIC,
-                                                    topic,
-                                                    Result.UNSUPPORTED,
-                                                    "static topic; it stays at RocketMQ");
-                                });
+                        .forEachEntry((topic, _) -> {
+                            table.remove(topic);
+                            plan.report()
+                                    .add(
+                                            Kind.TOPIC,
+                                            topic,
+                                            Result.UNSUPPORTED,
+                                            "static topic; it stays at RocketMQ");
+                        });
             }
             new MetadataReader(plan).read(body.toString());
         }

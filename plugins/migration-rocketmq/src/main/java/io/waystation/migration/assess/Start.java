@@ -103,34 +103,32 @@ public final class Start {
                 this::importUsers,
                 () ->
                         plan.items(ImportItem.User.class)
-                                .forEach(
-                                        user ->
-                                                plan.report()
-                                                        .add(
-                                                                Kind.USER,
-                                                                user.name(),
-                                                                Result.MANUAL,
-                                                                "only an administrator can import"
-                                                                        + " users; repeat the start"
-                                                                        + " with --user")));
+                                .forEach(user ->
+                                        plan.report()
+                                                .add(
+                                                        Kind.USER,
+                                                        user.name(),
+                                                        Result.MANUAL,
+                                                        "only an administrator can import"
+                                                                + " users; repeat the start"
+                                                                + " with --user")));
         Set<String> split =
                 survey.sourceConsumers().stream()
                         .filter(member -> !survey.reaches(member, Side.WAYSTATION))
                         .map(Member::group)
                         .collect(Collectors.toSet());
         // Store the topics before creating them, or clients would be routed to the empty copies.
-        store.put(
-                before -> {
-                    Map<String, Placement> topics = new TreeMap<>();
-                    topics().forEach(topic -> topics.put(topic, Placement.INITIAL));
-                    before.map(Migration::topics).ifPresent(topics::putAll);
-                    return new Migration(
-                            source,
-                            survey.at(Side.ROCKETMQ).masters().keySet(),
-                            topics,
-                            split,
-                            before.map(Migration::copied).orElse(Map.of()));
-                });
+        store.put(before -> {
+            Map<String, Placement> topics = new TreeMap<>();
+            topics().forEach(topic -> topics.put(topic, Placement.INITIAL));
+            before.map(Migration::topics).ifPresent(topics::putAll);
+            return new Migration(
+                    source,
+                    survey.at(Side.ROCKETMQ).masters().keySet(),
+                    topics,
+                    split,
+                    before.map(Migration::copied).orElse(Map.of()));
+        });
         importer.importTopicsAndGroups(admin);
         return result();
     }
@@ -141,15 +139,14 @@ public final class Start {
                 batch ->
                         users.addAll(
                                 batch.stream()
-                                        .map(
-                                                user ->
-                                                        new NewClientUser(
-                                                                new ClientUser(
-                                                                        user.name(),
-                                                                        user.administrator(),
-                                                                        user.topics(),
-                                                                        user.groups()),
-                                                                user.secretKey()))
+                                        .map(user ->
+                                                new NewClientUser(
+                                                        new ClientUser(
+                                                                user.name(),
+                                                                user.administrator(),
+                                                                user.topics(),
+                                                                user.groups()),
+                                                        user.secretKey()))
                                         .toList()));
     }
 
@@ -319,13 +316,12 @@ public final class Start {
         return new Assessment(
                 plan.report().rows().stream()
                         .filter(row -> row.result() != Result.SKIPPED)
-                        .map(
-                                row ->
-                                        new Assessment.Item(
-                                                label(row.result()),
-                                                label(row.kind()),
-                                                row.name(),
-                                                row.detail()))
+                        .map(row ->
+                                new Assessment.Item(
+                                        label(row.result()),
+                                        label(row.kind()),
+                                        row.name(),
+                                        row.detail()))
                         .toList(),
                 findings.notes(),
                 survey.sharedNames(),

@@ -72,12 +72,11 @@ record BacklogCheck(Survey survey, Side side, Blockers blockers) {
                 .map(member -> member.subscriptions().getOrDefault(topic, "*"))
                 .filter(filter -> !filter.isBlank() && !filter.equals("*"))
                 .findAny()
-                .map(
-                        filter ->
-                                Text.of(
-                                        "MIGRATION_GROUP_FILTERS",
-                                        "The group has the filter '{0}', and may not commit past"
-                                                + " messages that do not match it",
-                                        filter));
+                .map(filter ->
+                        Text.of(
+                                "MIGRATION_GROUP_FILTERS",
+                                "The group has the filter '{0}', and may not commit past"
+                                        + " messages that do not match it",
+                                filter));
     }
 }

@@ -62,7 +62,7 @@ record CancelChecks(Survey survey, Migration migration, Blockers blockers) {
                                 topic));
             }
         }
-        var unused = new BacklogCheck(survey, Side.WAYSTATION, blockers).run(retries);
+        var _ = new BacklogCheck(survey, Side.WAYSTATION, blockers).run(retries);
     }
 
     /** The console, gRPC clients and JMS links write to this cluster's queues at every stage. */

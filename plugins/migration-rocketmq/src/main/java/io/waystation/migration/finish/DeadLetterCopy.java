@@ -75,7 +75,7 @@ final class DeadLetterCopy {
             // A copy stops at a letter that is too large, so the next preview names it.
             StoredMessage letter = new StoredMessage().wrap(ByteBuffer.wrap(first.body()), 0);
             if (letter.bodyLength() > bodyBytesMax) {
-                boolean unused = addTooLarge(queue, letter);
+                boolean _ = addTooLarge(queue, letter);
             }
             ranges.add(new Range(queue, from, offsets.maxOffset()));
         } else {

@@ -49,17 +49,15 @@ record FinishChecks(Survey survey, Migration migration, Blockers blockers, long 
 
         Set<String> explained = new HashSet<>();
         LateSends lateSends = new LateSends(survey, migration, blockers, nowMs);
-        backlogs.forEach(
-                (topic, backlog) -> {
-                    if (ofApplications.contains(topic)
-                            || topic.equals(Names.CHECK_MAX_TIME_TOPIC)) {
-                        checkUnclaimed(topic, backlog);
-                    }
-                    boolean hasSender = lateSends.check(topic, backlog);
-                    if ((hasSender || !backlog.isDrained()) && areRoutesInForce(topic)) {
-                        explained.add(topic);
-                    }
-                });
+        backlogs.forEach((topic, backlog) -> {
+            if (ofApplications.contains(topic) || topic.equals(Names.CHECK_MAX_TIME_TOPIC)) {
+                checkUnclaimed(topic, backlog);
+            }
+            boolean hasSender = lateSends.check(topic, backlog);
+            if ((hasSender || !backlog.isDrained()) && areRoutesInForce(topic)) {
+                explained.add(topic);
+            }
+        });
         addNotes();
         return explained;
     }

@@ -58,11 +58,8 @@ public record Gate(Optional<Text> blocker, Duration delay, long end) {
 
     /** Describes the wait for the operator. */
     public Text reason() {
-        return blocker.orElseGet(
-                () ->
-                        Text.of(
-                                "MIGRATION_WAIT_ROUTES",
-                                "Waiting until all clients follow the new route"));
+        return blocker.orElseGet(() ->
+                Text.of("MIGRATION_WAIT_ROUTES", "Waiting until all clients follow the new route"));
     }
 
     private static Gate preparing(
@@ -146,15 +143,13 @@ public record Gate(Optional<Text> blocker, Duration delay, long end) {
     /** Returns whether this cluster holds scheduled or half messages for a topic. */
     public static boolean hasDeferred(Brokers own, String topic) {
         return own
-                .callAll(
-                        () ->
-                                RemotingCommand.request(RequestCode.GET_BROKER_RUNTIME_INFO)
-                                        .add("waitingFor", topic))
+                .callAll(() ->
+                        RemotingCommand.request(RequestCode.GET_BROKER_RUNTIME_INFO)
+                                .add("waitingFor", topic))
                 .stream()
-                .anyMatch(
-                        reply ->
-                                !reply.decode(TextTable::decode)
-                                        .getOrDefault("waystation.waiting", "unknown")
-                                        .equals("0"));
+                .anyMatch(reply ->
+                        !reply.decode(TextTable::decode)
+                                .getOrDefault("waystation.waiting", "unknown")
+                                .equals("0"));
     }
 }

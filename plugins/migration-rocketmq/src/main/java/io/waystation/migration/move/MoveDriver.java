@@ -99,13 +99,9 @@ public final class MoveDriver implements NodeAlarmSource, AutoCloseable {
                 observed.keySet().stream().map(ReplicaAlarm::key).collect(Collectors.toSet()));
         alarms =
                 observed.entrySet().stream()
-                        .filter(
-                                each ->
-                                        conditions.hasLasted(
-                                                each.getKey().key(),
-                                                true,
-                                                startNs,
-                                                each.getValue()))
+                        .filter(each ->
+                                conditions.hasLasted(
+                                        each.getKey().key(), true, startNs, each.getValue()))
                         .map(Map.Entry::getKey)
                         .limit(ALARMS_MAX)
                         .toList();
@@ -148,10 +144,8 @@ public final class MoveDriver implements NodeAlarmSource, AutoCloseable {
             new StartOffsets(survey)
                     .repair(
                             migration.topics().keySet().stream()
-                                    .filter(
-                                            topic ->
-                                                    migration.placement(topic).writer()
-                                                            == Side.WAYSTATION)
+                                    .filter(topic ->
+                                            migration.placement(topic).writer() == Side.WAYSTATION)
                                     .toList());
             hasRepairedOffsets = true;
         }
@@ -166,12 +160,11 @@ public final class MoveDriver implements NodeAlarmSource, AutoCloseable {
         Map<String, Placement> changes = oldQueues.check(migration, survey);
         if (!changes.isEmpty()) {
             store.place(migration, changes);
-            changes.forEach(
-                    (topic, next) ->
-                            LOG.info(
-                                    "RocketMQ's queues of topic {} are now {}",
-                                    topic,
-                                    next.sourceQueues()));
+            changes.forEach((topic, next) ->
+                    LOG.info(
+                            "RocketMQ's queues of topic {} are now {}",
+                            topic,
+                            next.sourceQueues()));
         }
     }
 
@@ -237,20 +230,18 @@ public final class MoveDriver implements NodeAlarmSource, AutoCloseable {
             new StartOffsets(survey)
                     .create(
                             changes.keySet().stream()
-                                    .filter(
-                                            topic ->
-                                                    migration.placement(topic).pending()
-                                                            && migration.placement(topic).target()
-                                                                    == Side.WAYSTATION)
+                                    .filter(topic ->
+                                            migration.placement(topic).pending()
+                                                    && migration.placement(topic).target()
+                                                            == Side.WAYSTATION)
                                     .toList());
             store.place(migration, changes);
-            changes.forEach(
-                    (topic, next) ->
-                            LOG.info(
-                                    "The move of topic {} to {} has reached stage {}",
-                                    topic,
-                                    next.target().product(),
-                                    next.stage()));
+            changes.forEach((topic, next) ->
+                    LOG.info(
+                            "The move of topic {} to {} has reached stage {}",
+                            topic,
+                            next.target().product(),
+                            next.stage()));
         }
     }
 
@@ -261,6 +252,6 @@ public final class MoveDriver implements NodeAlarmSource, AutoCloseable {
 
     @Override
     public void close() {
-        boolean unused = executor.abort(PAUSE);
+        boolean _ = executor.abort(PAUSE);
     }
 }

@@ -27,10 +27,9 @@ public final class MoveOperation {
         for (Stage stage : Stage.values()) {
             List<String> names =
                     topics.entrySet().stream()
-                            .filter(
-                                    each ->
-                                            each.getValue().stage() == stage
-                                                    && !each.getValue().equals(Placement.INITIAL))
+                            .filter(each ->
+                                    each.getValue().stage() == stage
+                                            && !each.getValue().equals(Placement.INITIAL))
                             .map(Map.Entry::getKey)
                             .toList();
             if (!names.isEmpty()) {

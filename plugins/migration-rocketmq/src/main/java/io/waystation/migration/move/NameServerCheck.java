@@ -24,14 +24,11 @@ record NameServerCheck(Brokers own, String topic, Placement placement) {
     Optional<Text> problem(boolean requiresAll) {
         List<String> behind =
                 own.servedRoutes(topic).entrySet().stream()
-                        .filter(
-                                each ->
-                                        each.getValue()
-                                                .map(
-                                                        route ->
-                                                                !route.queues().stream()
-                                                                        .allMatch(this::isAllowed))
-                                                .orElse(requiresAll))
+                        .filter(each ->
+                                each.getValue()
+                                        .map(route ->
+                                                !route.queues().stream().allMatch(this::isAllowed))
+                                        .orElse(requiresAll))
                         .map(Map.Entry::getKey)
                         .toList();
         return behind.isEmpty()

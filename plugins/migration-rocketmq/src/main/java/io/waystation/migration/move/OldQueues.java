@@ -78,17 +78,11 @@ final class OldQueues {
     private static boolean lacksOffset(Survey survey, Backlog backlog) {
         return backlog.offsets().entrySet().stream()
                 .filter(group -> !survey.members(group.getKey()).isEmpty())
-                .anyMatch(
-                        group ->
-                                backlog.queues().entrySet().stream()
-                                        .anyMatch(
-                                                queue ->
-                                                        queue.getValue().minOffset() > 0
-                                                                && group.getValue()
-                                                                                .getOrDefault(
-                                                                                        queue
-                                                                                                .getKey(),
-                                                                                        0L)
-                                                                        <= 0));
+                .anyMatch(group ->
+                        backlog.queues().entrySet().stream()
+                                .anyMatch(queue ->
+                                        queue.getValue().minOffset() > 0
+                                                && group.getValue().getOrDefault(queue.getKey(), 0L)
+                                                        <= 0));
     }
 }

@@ -22,8 +22,7 @@ public record StartOffsets(Survey survey) {
 
     /** Covers every group that either side knows to consume one of the topics. */
     public void create(Collection<String> topics) {
-        List<Integer> unused =
-                Requests.map(topics, topic -> create(topic, survey.subscribers(topic)));
+        List<Integer> _ = Requests.map(topics, topic -> create(topic, survey.subscribers(topic)));
     }
 
     /**
@@ -31,7 +30,7 @@ public record StartOffsets(Survey survey) {
      * Release 1.0.0 skipped the groups whose heartbeats omit the topic.
      */
     void repair(Collection<String> topics) {
-        List<Integer> unused = Requests.map(topics, topic -> create(topic, definedAtSource(topic)));
+        List<Integer> _ = Requests.map(topics, topic -> create(topic, definedAtSource(topic)));
     }
 
     private List<String> definedAtSource(String topic) {

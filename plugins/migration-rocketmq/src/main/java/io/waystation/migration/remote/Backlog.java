@@ -73,10 +73,9 @@ public record Backlog(
     /** Returns whether a group's offset lies beyond the end of a queue that has messages. */
     boolean isBeyondEnd(Map<MessageQueue, Long> committed) {
         return queues.entrySet().stream()
-                .anyMatch(
-                        queue ->
-                                queue.getValue().messageCount() > 0
-                                        && committed.getOrDefault(queue.getKey(), 0L)
-                                                > queue.getValue().maxOffset());
+                .anyMatch(queue ->
+                        queue.getValue().messageCount() > 0
+                                && committed.getOrDefault(queue.getKey(), 0L)
+                                        > queue.getValue().maxOffset());
     }
 }

@@ -48,11 +48,10 @@ record BacklogReader(Survey survey, Side side, String topic) {
         Set<String> groups = new TreeSet<>(survey.subscribers(topic));
         if (side == Side.ROCKETMQ) {
             Set<String> atSource = survey.at(side).subscribers(topic);
-            groups.removeIf(
-                    group ->
-                            !atSource.contains(group)
-                                    && !survey.sourceGroups().contains(group)
-                                    && survey.members(group).isEmpty());
+            groups.removeIf(group ->
+                    !atSource.contains(group)
+                            && !survey.sourceGroups().contains(group)
+                            && survey.members(group).isEmpty());
         }
         if (groups.isEmpty() && Names.isRetryTopic(topic)) {
             groups.add(topic.substring(Names.RETRY_PREFIX.length()));

@@ -85,16 +85,15 @@ public final class Brokers {
                     name,
                     Optional.ofNullable(listed.get(name))
                             .map(broker -> broker.addresses().get(0L))
-                            .orElseThrow(
-                                    () ->
-                                            Reason.FAILED.because(
-                                                    "MIGRATION_NO_MASTER",
-                                                    "Broker {0} of {1} has no master. Start it; if"
-                                                            + " it was removed for good, repeat"
-                                                            + " 'waystation migrate start' with"
-                                                            + " --force",
-                                                    name,
-                                                    side.product())));
+                            .orElseThrow(() ->
+                                    Reason.FAILED.because(
+                                            "MIGRATION_NO_MASTER",
+                                            "Broker {0} of {1} has no master. Start it; if"
+                                                    + " it was removed for good, repeat"
+                                                    + " 'waystation migrate start' with"
+                                                    + " --force",
+                                            name,
+                                            side.product())));
         }
         if (masters.isEmpty()) {
             throw Reason.FAILED.because(
@@ -131,11 +130,10 @@ public final class Brokers {
     /** Like {@link #callAll}, but omits the masters that lack the topic or group. */
     private List<Reply> callHolders(Supplier<RemotingCommand> request) {
         return callAll(request).stream()
-                .filter(
-                        reply ->
-                                reply.code() != ResponseCode.TOPIC_NOT_EXIST
-                                        && reply.code() != ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST
-                                        && reply.code() != ResponseCode.CONSUMER_NOT_ONLINE)
+                .filter(reply ->
+                        reply.code() != ResponseCode.TOPIC_NOT_EXIST
+                                && reply.code() != ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST
+                                && reply.code() != ResponseCode.CONSUMER_NOT_ONLINE)
                 .toList();
     }
 
@@ -144,23 +142,19 @@ public final class Brokers {
         Map<String, Optional<TopicRouteData>> routes = new TreeMap<>();
         link.askAllNameServers(
                         () -> request(RequestCode.GET_ROUTEINFO_BY_TOPIC).add("topic", topic))
-                .forEach(
-                        (address, reply) ->
-                                routes.put(
-                                        address,
-                                        reply.filter(Reply::isSuccess)
-                                                .map(each -> each.decode(TopicRouteData::decode))));
+                .forEach((address, reply) ->
+                        routes.put(
+                                address,
+                                reply.filter(Reply::isSuccess)
+                                        .map(each -> each.decode(TopicRouteData::decode))));
         return routes;
     }
 
     public Map<String, TopicConfig> topics() {
         Map<String, TopicConfig> topics = new TreeMap<>();
         callAll(() -> request(RequestCode.GET_ALL_TOPIC_CONFIG))
-                .forEach(
-                        reply ->
-                                topics.putAll(
-                                        reply.decode(
-                                                "topicConfigTable", TopicConfig::decodeTable)));
+                .forEach(reply ->
+                        topics.putAll(reply.decode("topicConfigTable", TopicConfig::decodeTable)));
         return topics;
     }
 
@@ -168,11 +162,10 @@ public final class Brokers {
     public Set<String> groups() {
         Set<String> groups = new TreeSet<>();
         callAll(() -> request(RequestCode.GET_ALL_SUBSCRIPTIONGROUP_CONFIG))
-                .forEach(
-                        reply ->
-                                reply.table("subscriptionGroupTable")
-                                        .fieldNames()
-                                        .forEachRemaining(groups::add));
+                .forEach(reply ->
+                        reply.table("subscriptionGroupTable")
+                                .fieldNames()
+                                .forEachRemaining(groups::add));
         groups.removeIf(SystemGroups::contains);
         return groups;
     }
@@ -183,15 +176,13 @@ public final class Brokers {
                 topic,
                 _ -> {
                     Set<String> groups = new TreeSet<>();
-                    callHolders(
-                                    () ->
-                                            request(RequestCode.QUERY_TOPIC_CONSUME_BY_WHO)
-                                                    .add("topic", topic))
-                            .forEach(
-                                    reply ->
-                                            groups.addAll(
-                                                    reply.<List<String>>decode(
-                                                            "groupList", NameList::groups)));
+                    callHolders(() ->
+                                    request(RequestCode.QUERY_TOPIC_CONSUME_BY_WHO)
+                                            .add("topic", topic))
+                            .forEach(reply ->
+                                    groups.addAll(
+                                            reply.<List<String>>decode(
+                                                    "groupList", NameList::groups)));
                     groups.removeIf(SystemGroups::contains);
                     return groups;
                 });
@@ -204,16 +195,14 @@ public final class Brokers {
     private List<Member> readMembers(String group) {
         Map<String, Member> found = new TreeMap<>();
         for (Reply reply :
-                callHolders(
-                        () ->
-                                request(RequestCode.GET_CONSUMER_CONNECTION_LIST)
-                                        .add("consumerGroup", group))) {
+                callHolders(() ->
+                        request(RequestCode.GET_CONSUMER_CONNECTION_LIST)
+                                .add("consumerGroup", group))) {
             JsonNode body = reply.json();
             Map<String, String> subscriptions = new TreeMap<>();
             body.path("subscriptionTable")
-                    .forEachEntry(
-                            (topic, each) ->
-                                    subscriptions.put(topic, each.path("subString").asText("")));
+                    .forEachEntry((topic, each) ->
+                            subscriptions.put(topic, each.path("subString").asText("")));
             for (ClientConnection each : reply.decode("connectionSet", ClientConnection::decode)) {
                 found.put(
                         each.clientId(),
@@ -252,10 +241,9 @@ public final class Brokers {
         }
         return Optional.of(
                 found.values().stream()
-                        .filter(
-                                each ->
-                                        !each.group().equals(INNER_PRODUCER)
-                                                && !SystemGroups.contains(each.group()))
+                        .filter(each ->
+                                !each.group().equals(INNER_PRODUCER)
+                                        && !SystemGroups.contains(each.group()))
                         .toList());
     }
 
@@ -263,11 +251,9 @@ public final class Brokers {
     public Map<MessageQueue, TopicOffset> queues(String topic) {
         Map<MessageQueue, TopicOffset> queues = new LinkedHashMap<>();
         callHolders(() -> request(RequestCode.GET_TOPIC_STATS_INFO).add("topic", topic))
-                .forEach(
-                        reply ->
-                                queues.putAll(
-                                        reply.decode("offsetTable", TopicStatsTable::decode)
-                                                .queues()));
+                .forEach(reply ->
+                        queues.putAll(
+                                reply.decode("offsetTable", TopicStatsTable::decode).queues()));
         return queues;
     }
 
@@ -314,11 +300,10 @@ public final class Brokers {
     Map<MessageQueue, Long> offsets(String group, String topic, Set<MessageQueue> queues) {
         Map<MessageQueue, Long> offsets = new HashMap<>();
         for (Reply reply :
-                callHolders(
-                        () ->
-                                request(RequestCode.GET_CONSUME_STATS)
-                                        .add("consumerGroup", group)
-                                        .add("topic", topic))) {
+                callHolders(() ->
+                        request(RequestCode.GET_CONSUME_STATS)
+                                .add("consumerGroup", group)
+                                .add("topic", topic))) {
             reply.decode(ConsumeStats::decode)
                     .queues()
                     .forEach((queue, progress) -> offsets.put(queue, progress.consumerOffset()));

@@ -99,15 +99,10 @@ public record Deferred(Brokers source) {
     /** Returns the number of timers that are stored, but not yet counted under their topic. */
     public long unsortedTimers() {
         return source.callAll(() -> request(RequestCode.GET_BROKER_RUNTIME_INFO)).stream()
-                .map(
-                        reply ->
-                                reply.decode(TextTable::decode)
-                                        .getOrDefault("timerOffsetBehind", "0"))
-                .mapToLong(
-                        count ->
-                                count.matches("-?\\d{1,18}")
-                                        ? Math.max(0, Long.parseLong(count))
-                                        : 1)
+                .map(reply ->
+                        reply.decode(TextTable::decode).getOrDefault("timerOffsetBehind", "0"))
+                .mapToLong(count ->
+                        count.matches("-?\\d{1,18}") ? Math.max(0, Long.parseLong(count)) : 1)
                 .sum();
     }
 

@@ -61,11 +61,10 @@ public final class Link implements AutoCloseable {
             Supplier<RemotingCommand> request, List<String> all, int index, int attempts) {
         CompletableFuture<Reply> reply =
                 send(all.get(index), request.get(), NAME_SERVER_CALL_MS)
-                        .thenApply(
-                                received -> {
-                                    preferred = index;
-                                    return received;
-                                });
+                        .thenApply(received -> {
+                            preferred = index;
+                            return received;
+                        });
         return attempts == 1
                 ? reply
                 : reply.exceptionallyCompose(
@@ -77,18 +76,13 @@ public final class Link implements AutoCloseable {
         Map<String, CompletableFuture<Reply>> pending = new TreeMap<>();
         nameServers
                 .get()
-                .forEach(
-                        address ->
-                                pending.put(
-                                        address,
-                                        send(address, request.get(), NAME_SERVER_CALL_MS)));
+                .forEach(address ->
+                        pending.put(address, send(address, request.get(), NAME_SERVER_CALL_MS)));
         Map<String, Optional<Reply>> replies = new TreeMap<>();
-        pending.forEach(
-                (address, reply) ->
-                        replies.put(
-                                address,
-                                reply.handle((received, _) -> Optional.ofNullable(received))
-                                        .join()));
+        pending.forEach((address, reply) ->
+                replies.put(
+                        address,
+                        reply.handle((received, _) -> Optional.ofNullable(received)).join()));
         return replies;
     }
 
@@ -100,13 +94,12 @@ public final class Link implements AutoCloseable {
     private CompletableFuture<Reply> send(String address, RemotingCommand request, int timeoutMs) {
         return channel(address)
                 .thenCompose(channel -> channel.call(request, timeoutMs))
-                .handle(
-                        (response, failure) -> {
-                            if (failure != null) {
-                                throw unreachable(address, failure);
-                            }
-                            return Reply.take(address, response);
-                        });
+                .handle((response, failure) -> {
+                    if (failure != null) {
+                        throw unreachable(address, failure);
+                    }
+                    return Reply.take(address, response);
+                });
     }
 
     private CompletableFuture<RemotingChannel> channel(String address) {

@@ -74,10 +74,9 @@ public final class Links implements AutoCloseable {
     public void checkNameServers(Source stored) {
         Link.await(
                         to(stored)
-                                .askNameServer(
-                                        () ->
-                                                RemotingCommand.request(
-                                                        RequestCode.GET_BROKER_CLUSTER_INFO)))
+                                .askNameServer(() ->
+                                        RemotingCommand.request(
+                                                RequestCode.GET_BROKER_CLUSTER_INFO)))
                 .checked();
     }
 

@@ -88,9 +88,8 @@ public final class Survey {
     /** Returns the groups that have offsets in a topic, but none of its {@link #consumers}. */
     public List<String> absentGroups(String topic) {
         return subscribers(topic).stream()
-                .filter(
-                        group ->
-                                members(group).stream().noneMatch(member -> mayRead(member, topic)))
+                .filter(group ->
+                        members(group).stream().noneMatch(member -> mayRead(member, topic)))
                 .toList();
     }
 
@@ -173,16 +172,13 @@ public final class Survey {
             return Optional.of(reply)
                     .filter(Reply::isSuccess)
                     .map(Reply::body)
-                    .map(
-                            body ->
-                                    new Member.Report(
-                                            ConsumerRunningInfo.decodeOffsets(body),
-                                            ConsumerRunningInfo.decodeProperty(
-                                                            body, "PROP_CONSUMEORDERLY")
-                                                    .equals("true"),
-                                            ConsumerRunningInfo.decodeProperty(
-                                                            body, "clientRebalance")
-                                                    .equals("false")));
+                    .map(body ->
+                            new Member.Report(
+                                    ConsumerRunningInfo.decodeOffsets(body),
+                                    ConsumerRunningInfo.decodeProperty(body, "PROP_CONSUMEORDERLY")
+                                            .equals("true"),
+                                    ConsumerRunningInfo.decodeProperty(body, "clientRebalance")
+                                            .equals("false")));
         } catch (WireException otherFormat) {
             return Optional.empty();
         }

@@ -140,14 +140,13 @@ public final class MergedRoutes implements RouteOverlay {
             CompletableFuture<Optional<byte[]>> source,
             Optional<byte[]> own,
             Function<RouteMerge, TopicRouteData> rule) {
-        return source.thenApply(
-                route -> {
-                    TopicRouteData merged = rule.apply(new RouteMerge(decode(route), decode(own)));
-                    if (merged.queues().isEmpty()) {
-                        throw SourceRoutes.noRoute(topic);
-                    }
-                    return merged.encode();
-                });
+        return source.thenApply(route -> {
+            TopicRouteData merged = rule.apply(new RouteMerge(decode(route), decode(own)));
+            if (merged.queues().isEmpty()) {
+                throw SourceRoutes.noRoute(topic);
+            }
+            return merged.encode();
+        });
     }
 
     private static TopicRouteData decode(Optional<byte[]> route) {
@@ -158,35 +157,30 @@ public final class MergedRoutes implements RouteOverlay {
     public Optional<CompletableFuture<byte[]>> members(String consumerGroup) {
         return store.current()
                 .filter(migration -> migration.splitGroups().contains(consumerGroup))
-                .map(
-                        migration ->
-                                source(migration)
-                                        .relay(
-                                                Names.retryTopic(consumerGroup),
-                                                RemotingCommand.request(
-                                                                RequestCode
-                                                                        .GET_CONSUMER_LIST_BY_GROUP)
-                                                        .add("consumerGroup", consumerGroup)));
+                .map(migration ->
+                        source(migration)
+                                .relay(
+                                        Names.retryTopic(consumerGroup),
+                                        RemotingCommand.request(
+                                                        RequestCode.GET_CONSUMER_LIST_BY_GROUP)
+                                                .add("consumerGroup", consumerGroup)));
     }
 
     @Override
     public Optional<CompletableFuture<byte[]>> assignment(byte[] request) {
         return store.current()
-                .flatMap(
-                        migration -> {
-                            String topic = QueryAssignmentRequest.decode(request).topic();
-                            return Optional.ofNullable(migration.topics().get(topic))
-                                    .filter(placement -> !placement.reads(Side.WAYSTATION))
-                                    .map(
-                                            _ ->
-                                                    source(migration)
-                                                            .relay(
-                                                                    topic,
-                                                                    RemotingCommand.request(
-                                                                                    RequestCode
-                                                                                            .QUERY_ASSIGNMENT)
-                                                                            .withBody(request)));
-                        });
+                .flatMap(migration -> {
+                    String topic = QueryAssignmentRequest.decode(request).topic();
+                    return Optional.ofNullable(migration.topics().get(topic))
+                            .filter(placement -> !placement.reads(Side.WAYSTATION))
+                            .map(_ ->
+                                    source(migration)
+                                            .relay(
+                                                    topic,
+                                                    RemotingCommand.request(
+                                                                    RequestCode.QUERY_ASSIGNMENT)
+                                                            .withBody(request)));
+                });
     }
 
     private synchronized SourceRoutes source(Migration migration) {

@@ -57,42 +57,39 @@ final class SourceRoutes {
             return CompletableFuture.completedFuture(routeIn(known.reply));
         }
         CompletableFuture<Reply> lookup =
-                link.askNameServer(
-                                () ->
-                                        RemotingCommand.request(RequestCode.GET_ROUTEINFO_BY_TOPIC)
-                                                .add("topic", topic)
-                                                .add("acceptStandardJsonOnly", true))
+                link.askNameServer(() ->
+                                RemotingCommand.request(RequestCode.GET_ROUTEINFO_BY_TOPIC)
+                                        .add("topic", topic)
+                                        .add("acceptStandardJsonOnly", true))
                         .thenApply(reply -> remember(topic, reply));
         if (known != null && isFailing) {
             return CompletableFuture.completedFuture(routeIn(known.reply));
         }
         return lookup.copy()
                 .orTimeout(isDown() ? 0 : WAIT_MS, TimeUnit.MILLISECONDS)
-                .exceptionally(
-                        _ -> {
-                            if (!isFailing) {
-                                failingSinceNs = System.nanoTime();
-                                isFailing = true;
-                            }
-                            if (known == null) {
-                                throw new WireException(
-                                        ResponseCode.SYSTEM_ERROR,
-                                        "No route: RocketMQ's name servers do not respond."
-                                                + " 'waystation migrate status' shows the cause");
-                            }
-                            return known.reply;
-                        })
+                .exceptionally(_ -> {
+                    if (!isFailing) {
+                        failingSinceNs = System.nanoTime();
+                        isFailing = true;
+                    }
+                    if (known == null) {
+                        throw new WireException(
+                                ResponseCode.SYSTEM_ERROR,
+                                "No route: RocketMQ's name servers do not respond."
+                                        + " 'waystation migrate status' shows the cause");
+                    }
+                    return known.reply;
+                })
                 .thenApply(SourceRoutes::routeIn);
     }
 
     /** Like {@link #find}, but an unknown route counts as absent once the failure has lasted. */
     CompletableFuture<Optional<byte[]>> findUnlessDown(String topic) {
         return find(topic)
-                .exceptionallyCompose(
-                        failure ->
-                                isDown()
-                                        ? CompletableFuture.completedFuture(Optional.empty())
-                                        : CompletableFuture.failedFuture(failure));
+                .exceptionallyCompose(failure ->
+                        isDown()
+                                ? CompletableFuture.completedFuture(Optional.empty())
+                                : CompletableFuture.failedFuture(failure));
     }
 
     /**
@@ -101,16 +98,14 @@ final class SourceRoutes {
      */
     CompletableFuture<Optional<byte[]>> findIfAlive(String topic) {
         return find(topic)
-                .handle(
-                        (route, failure) -> {
-                            Entry known = cache.get(topic);
-                            return failure != null
-                                            || (known != null
-                                                    && System.nanoTime() - known.receivedNs
-                                                            > GONE_NS)
-                                    ? Optional.empty()
-                                    : route;
-                        });
+                .handle((route, failure) -> {
+                    Entry known = cache.get(topic);
+                    return failure != null
+                                    || (known != null
+                                            && System.nanoTime() - known.receivedNs > GONE_NS)
+                            ? Optional.empty()
+                            : route;
+                });
     }
 
     private boolean isDown() {
@@ -140,34 +135,29 @@ final class SourceRoutes {
     /** Sends a request to any master of a topic, and returns the body of its response. */
     CompletableFuture<byte[]> relay(String topic, RemotingCommand request) {
         return find(topic)
-                .thenCompose(
-                        route -> {
-                            List<String> masters =
-                                    route
-                                            .map(TopicRouteData::decode)
-                                            .orElse(RouteMerge.ABSENT)
-                                            .brokers()
-                                            .stream()
-                                            .flatMap(
-                                                    broker ->
-                                                            Stream.ofNullable(
-                                                                    broker.addresses().get(0L)))
-                                            .toList();
-                            if (masters.isEmpty()) {
-                                throw noRoute(topic);
-                            }
-                            return link.send(
-                                    masters.get(
-                                            ThreadLocalRandom.current().nextInt(masters.size())),
-                                    request);
-                        })
-                .thenApply(
-                        reply -> {
-                            if (!reply.isSuccess()) {
-                                throw new WireException(reply.code(), reply.remark());
-                            }
-                            return reply.body();
-                        });
+                .thenCompose(route -> {
+                    List<String> masters =
+                            route
+                                    .map(TopicRouteData::decode)
+                                    .orElse(RouteMerge.ABSENT)
+                                    .brokers()
+                                    .stream()
+                                    .flatMap(
+                                            broker -> Stream.ofNullable(broker.addresses().get(0L)))
+                                    .toList();
+                    if (masters.isEmpty()) {
+                        throw noRoute(topic);
+                    }
+                    return link.send(
+                            masters.get(ThreadLocalRandom.current().nextInt(masters.size())),
+                            request);
+                })
+                .thenApply(reply -> {
+                    if (!reply.isSuccess()) {
+                        throw new WireException(reply.code(), reply.remark());
+                    }
+                    return reply.body();
+                });
     }
 
     static WireException noRoute(String topic) {

@@ -85,21 +85,20 @@ public final class MigrationStore {
      * topics has moved since.
      */
     public void place(Migration seen, Map<String, Placement> changes) {
-        update(
-                now -> {
-                    for (String topic : changes.keySet()) {
-                        Placement before = seen.placement(topic);
-                        Placement found = now.placement(topic);
-                        boolean hasOnlySettled =
-                                !before.pending()
-                                        && found.isSameStage(before.next(found.sinceMs()))
-                                        && found.settledAt(Side.WAYSTATION);
-                        if (!found.isSameStage(before) && !hasOnlySettled) {
-                            throw changed();
-                        }
-                    }
-                    return now.withPlacements(changes);
-                });
+        update(now -> {
+            for (String topic : changes.keySet()) {
+                Placement before = seen.placement(topic);
+                Placement found = now.placement(topic);
+                boolean hasOnlySettled =
+                        !before.pending()
+                                && found.isSameStage(before.next(found.sinceMs()))
+                                && found.settledAt(Side.WAYSTATION);
+                if (!found.isSameStage(before) && !hasOnlySettled) {
+                    throw changed();
+                }
+            }
+            return now.withPlacements(changes);
+        });
     }
 
     /**
@@ -107,20 +106,17 @@ public final class MigrationStore {
      * has only advanced towards the side that is kept.
      */
     public void remove(Migration seen, Side kept) {
-        documents.change(
-                now -> {
-                    Migration found = STORED.read(now).orElseThrow(MigrationStore::notStarted);
-                    if (!found.topics().keySet().equals(seen.topics().keySet())
-                            || !found.topics().keySet().stream()
-                                    .allMatch(
-                                            topic ->
-                                                    found.placement(topic)
-                                                            .isSameOrCloserTo(
-                                                                    kept, seen.placement(topic)))) {
-                        throw changed();
-                    }
-                    return STORED.removal();
-                });
+        documents.change(now -> {
+            Migration found = STORED.read(now).orElseThrow(MigrationStore::notStarted);
+            if (!found.topics().keySet().equals(seen.topics().keySet())
+                    || !found.topics().keySet().stream()
+                            .allMatch(topic ->
+                                    found.placement(topic)
+                                            .isSameOrCloserTo(kept, seen.placement(topic)))) {
+                throw changed();
+            }
+            return STORED.removal();
+        });
     }
 
     private static ManagementException changed() {

@@ -118,14 +118,12 @@ final class Bodies {
             case QueueBody.Serialized object -> out.write(object.bytes());
             case QueueBody.Values list -> out.list(() -> list.values().forEach(out::write));
             case QueueBody.Entries map ->
-                    out.map(
-                            () ->
-                                    map.entries()
-                                            .forEach(
-                                                    (key, value) -> {
-                                                        out.write(key);
-                                                        out.write(value);
-                                                    }));
+                    out.map(() ->
+                            map.entries()
+                                    .forEach((key, value) -> {
+                                        out.write(key);
+                                        out.write(value);
+                                    }));
         }
     }
 

@@ -121,23 +121,21 @@ public final class MessageDecoder {
     private Value readProperties() {
         Value[] entries = sections.get(Descriptor.APPLICATION_PROPERTIES).entries();
         ValueWriter typed = new ValueWriter(16);
-        typed.map(
-                () -> {
-                    for (int i = 0; i < entries.length; i += 2) {
-                        String name = entries[i].text();
-                        if (name == null) {
-                            throw new QueueException(
-                                    Reason.INVALID, "An application property has no name");
-                        }
-                        properties.put(name, entries[i + 1].toSimple());
-                        if (!entries[i + 1].isSimple()
-                                || name.equals(Names.GROUP_ID)
-                                || name.equals(Names.GROUP_SEQUENCE)) {
-                            typed.write(name);
-                            typed.write(entries[i + 1]);
-                        }
-                    }
-                });
+        typed.map(() -> {
+            for (int i = 0; i < entries.length; i += 2) {
+                String name = entries[i].text();
+                if (name == null) {
+                    throw new QueueException(Reason.INVALID, "An application property has no name");
+                }
+                properties.put(name, entries[i + 1].toSimple());
+                if (!entries[i + 1].isSimple()
+                        || name.equals(Names.GROUP_ID)
+                        || name.equals(Names.GROUP_SEQUENCE)) {
+                    typed.write(name);
+                    typed.write(entries[i + 1]);
+                }
+            }
+        });
         if (!fields[Names.GROUP_ID_FIELD].isNull()) {
             properties.put(Names.GROUP_ID, fields[Names.GROUP_ID_FIELD].text());
         }

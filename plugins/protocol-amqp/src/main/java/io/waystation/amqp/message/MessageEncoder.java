@@ -52,35 +52,30 @@ public final class MessageEncoder {
     private void header(@Nullable Original original, int count, long nowMs) {
         long ttlMs = Math.max(1, message.expirationMs() - nowMs);
         out.describe(Descriptor.HEADER);
-        out.list(
-                () -> {
-                    out.write(message.isPersistent());
-                    if (original == null) {
-                        out.ubyte(message.priority());
-                    } else {
-                        out.write(original.priority());
-                    }
-                    if (message.expirationMs() == 0 || ttlMs > UINT_MAX) {
-                        out.write(null);
-                    } else {
-                        out.uint(ttlMs);
-                    }
-                    out.write(false);
-                    out.uint(Math.max(0, count - 1));
-                });
+        out.list(() -> {
+            out.write(message.isPersistent());
+            if (original == null) {
+                out.ubyte(message.priority());
+            } else {
+                out.write(original.priority());
+            }
+            if (message.expirationMs() == 0 || ttlMs > UINT_MAX) {
+                out.write(null);
+            } else {
+                out.uint(ttlMs);
+            }
+            out.write(false);
+            out.uint(Math.max(0, count - 1));
+        });
     }
 
     private void deliveryAnnotations(QueueAddress source) {
         if (Names.KEYS.stream().anyMatch(message.properties()::containsKey)) {
             out.describe(Descriptor.DELIVERY_ANNOTATIONS);
-            out.map(
-                    () -> {
-                        out.symbol(Names.RECEIVED_FROM);
-                        out.write(
-                                Addresses.format(message.destination())
-                                        + ","
-                                        + Addresses.format(source));
-                    });
+            out.map(() -> {
+                out.symbol(Names.RECEIVED_FROM);
+                out.write(Addresses.format(message.destination()) + "," + Addresses.format(source));
+            });
         }
     }
 
@@ -93,12 +88,11 @@ public final class MessageEncoder {
         } else {
             // A dead letter does not expire, and its client must not discard it.
             out.describe(Descriptor.PROPERTIES);
-            out.list(
-                    () -> {
-                        Stream.of(fields).limit(Names.EXPIRY_FIELD).forEach(out::write);
-                        out.timestamp(message.expirationMs());
-                        Stream.of(fields).skip(Names.EXPIRY_FIELD + 1).forEach(out::write);
-                    });
+            out.list(() -> {
+                Stream.of(fields).limit(Names.EXPIRY_FIELD).forEach(out::write);
+                out.timestamp(message.expirationMs());
+                Stream.of(fields).skip(Names.EXPIRY_FIELD + 1).forEach(out::write);
+            });
         }
         applicationProperties(original.typed());
         Bodies.write(message.body(), original.form(), out);
@@ -182,13 +176,11 @@ public final class MessageEncoder {
         }
         if (!properties.isEmpty()) {
             out.describe(Descriptor.APPLICATION_PROPERTIES);
-            out.map(
-                    () ->
-                            properties.forEach(
-                                    (name, value) -> {
-                                        out.write(name);
-                                        out.write(value);
-                                    }));
+            out.map(() ->
+                    properties.forEach((name, value) -> {
+                        out.write(name);
+                        out.write(value);
+                    }));
         }
     }
 }

@@ -48,10 +48,9 @@ record Original(
 
     QueueMessage.Original store() {
         ValueWriter out = new ValueWriter(64 + annotations.length() + properties.length());
-        out.list(
-                () ->
-                        List.of(form.name(), priority, annotations, properties, typed, footer)
-                                .forEach(out::write));
+        out.list(() ->
+                List.of(form.name(), priority, annotations, properties, typed, footer)
+                        .forEach(out::write));
         return new QueueMessage.Original(PROTOCOL, ByteBufUtil.getBytes(out.buffer()));
     }
 }

@@ -86,15 +86,14 @@ final class MasterSlaveReplica implements Replica {
     @Override
     public void receive(NodeId from, ByteBuffer message) {
         disconnectedNodes.remove(from);
-        run(
-                () -> {
-                    // Before handling the message, apply any controller decision that arrived
-                    // earlier.
-                    processPendingEvents();
-                    if (role != null) {
-                        role.receive(from, Message.decode(message));
-                    }
-                });
+        run(() -> {
+            // Before handling the message, apply any controller decision that arrived
+            // earlier.
+            processPendingEvents();
+            if (role != null) {
+                role.receive(from, Message.decode(message));
+            }
+        });
     }
 
     @Override
@@ -127,14 +126,13 @@ final class MasterSlaveReplica implements Replica {
     }
 
     private void tick() {
-        run(
-                () -> {
-                    log.ensureInitialFsync();
-                    processPendingEvents();
-                    if (role != null) {
-                        role.tick();
-                    }
-                });
+        run(() -> {
+            log.ensureInitialFsync();
+            processPendingEvents();
+            if (role != null) {
+                role.tick();
+            }
+        });
     }
 
     private void postDurable() {

@@ -308,13 +308,12 @@ final class RaftReplica implements Replica, RaftLogListener, SelfElectedReplica 
     @Override
     public void handOver(@Nullable NodeId to) {
         context.executor()
-                .execute(
-                        () -> {
-                            RaftLog open = log;
-                            if (open != null) {
-                                leaderTasks.handOver(open, to, committedAtTick);
-                            }
-                        });
+                .execute(() -> {
+                    RaftLog open = log;
+                    if (open != null) {
+                        leaderTasks.handOver(open, to, committedAtTick);
+                    }
+                });
     }
 
     private void transferAfterDrain(NodeId successor) {
@@ -330,7 +329,7 @@ final class RaftReplica implements Replica, RaftLogListener, SelfElectedReplica 
     private void transfer(NodeId successor) {
         RaftLog open = log;
         if (open != null) {
-            boolean unused = open.handOver(successor);
+            boolean _ = open.handOver(successor);
         }
     }
 

@@ -156,7 +156,7 @@ final class ZoneGate {
             } else if (nowNs() - next.timeNs() > lagMaxNs) {
                 update(next, false);
             } else {
-                Scheduled unused = context.executor().schedule(POLL_NS, this::poll);
+                Scheduled _ = context.executor().schedule(POLL_NS, this::poll);
                 return;
             }
         }

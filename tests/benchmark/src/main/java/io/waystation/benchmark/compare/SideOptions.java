@@ -71,12 +71,11 @@ final class SideOptions {
                         Mode.LISTENERS,
                         "--depth",
                         Mode.REPLY)
-                .forEach(
-                        (option, mode) -> {
-                            if (parsed.hasMatchedOption(option) && !modes.contains(mode)) {
-                                throw new IllegalArgumentException(option + " is for mode " + mode);
-                            }
-                        });
+                .forEach((option, mode) -> {
+                    if (parsed.hasMatchedOption(option) && !modes.contains(mode)) {
+                        throw new IllegalArgumentException(option + " is for mode " + mode);
+                    }
+                });
         if (!side.client.supports(side.layout)) {
             throw new IllegalArgumentException(
                     "--client " + side.client + " cannot run on " + String.join(" ", arguments));

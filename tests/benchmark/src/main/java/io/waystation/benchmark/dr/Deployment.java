@@ -76,11 +76,10 @@ public final class Deployment implements AutoCloseable {
     public static void killNodesOnExit() {
         Runtime.getRuntime()
                 .addShutdownHook(
-                        new Thread(
-                                () ->
-                                        ProcessHandle.current()
-                                                .descendants()
-                                                .forEach(ProcessHandle::destroyForcibly)));
+                        new Thread(() ->
+                                ProcessHandle.current()
+                                        .descendants()
+                                        .forEach(ProcessHandle::destroyForcibly)));
     }
 
     void start() {

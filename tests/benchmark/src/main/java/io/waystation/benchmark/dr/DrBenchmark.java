@@ -235,16 +235,12 @@ final class DrBenchmark implements Callable<Integer> {
                                     .timeoutMs(3_000)
                                     .pollMs(30_000));
             try (OutageProbe waystationProbe =
-                            new OutageProbe(
-                                    () ->
-                                            ours.send(Message.of(Deployment.TOPIC, "probe"))
-                                                            .offset()
-                                                    >= 0);
+                            new OutageProbe(() ->
+                                    ours.send(Message.of(Deployment.TOPIC, "probe")).offset()
+                                            >= 0);
                     OutageProbe rocketMqProbe =
-                            new OutageProbe(
-                                    () ->
-                                            theirs.send(Outgoing.of(Deployment.TOPIC, "probe"))
-                                                    .ok())) {
+                            new OutageProbe(() ->
+                                    theirs.send(Outgoing.of(Deployment.TOPIC, "probe")).ok())) {
                 List.of(waystationProbe, rocketMqProbe).forEach(OutageProbe::awaitRecovery);
                 for (String site : List.of("b", "a")) {
                     sites.command("dr", "switchover", "--to=" + site, "--yes");

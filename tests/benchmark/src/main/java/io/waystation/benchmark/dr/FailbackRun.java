@@ -57,10 +57,8 @@ record FailbackRun(int megabytes) {
             Awaitility.await()
                     .atMost(timeout())
                     .pollInterval(Duration.ofMillis(10))
-                    .until(
-                            () ->
-                                    load.acknowledged()
-                                            >= (long) sentMegabytes * MESSAGES_PER_MEGABYTE);
+                    .until(() ->
+                            load.acknowledged() >= (long) sentMegabytes * MESSAGES_PER_MEGABYTE);
         }
     }
 

@@ -49,13 +49,12 @@ final class Senders implements AutoCloseable {
                 LockSupport.parkNanos(1_000_000);
             }
             window.acquireUninterruptibly();
-            var unused =
+            var _ =
                     producer.sendAsync(Message.of(topic, BODIES.next()))
-                            .whenComplete(
-                                    (_, failure) -> {
-                                        (failure == null ? acknowledged : failed).incrementAndGet();
-                                        window.release();
-                                    });
+                            .whenComplete((_, failure) -> {
+                                (failure == null ? acknowledged : failed).incrementAndGet();
+                                window.release();
+                            });
         }
     }
 

@@ -64,7 +64,7 @@ record SyncLinkRun(Duration warmUp) {
                         try {
                             near.getOutputStream().write(1);
                             far.getOutputStream().write(far.getInputStream().read());
-                            int unused = near.getInputStream().read();
+                            int _ = near.getInputStream().read();
                         } catch (IOException e) {
                             throw new UncheckedIOException(e);
                         }
@@ -91,18 +91,14 @@ record SyncLinkRun(Duration warmUp) {
                 JMSContext jms = new WaystationConnectionFactory(url).createContext()) {
             Producer producer = client.producer(ProducerOptions.group("probe"));
             try (OutageProbe clientProbe =
-                            new OutageProbe(
-                                    () ->
-                                            producer.send(Message.of(Deployment.TOPIC, "probe"))
-                                                            .offset()
-                                                    >= 0);
+                            new OutageProbe(() ->
+                                    producer.send(Message.of(Deployment.TOPIC, "probe")).offset()
+                                            >= 0);
                     OutageProbe jmsProbe =
-                            new OutageProbe(
-                                    () -> {
-                                        jms.createProducer()
-                                                .send(jms.createQueue("probe"), "probe");
-                                        return true;
-                                    })) {
+                            new OutageProbe(() -> {
+                                jms.createProducer().send(jms.createQueue("probe"), "probe");
+                                return true;
+                            })) {
                 List.of(clientProbe, jmsProbe).forEach(OutageProbe::awaitRecovery);
                 sites.cluster().kill("a1");
                 row(

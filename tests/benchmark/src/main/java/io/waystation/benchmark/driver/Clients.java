@@ -97,11 +97,10 @@ public final class Clients {
                             messages.forEach(receiver::receive);
                             return ConsumeConcurrentlyStatus.CONSUME_SUCCESS;
                         });
-        start(
-                () -> {
-                    consumer.subscribe(topic, "*");
-                    consumer.start();
-                });
+        start(() -> {
+            consumer.subscribe(topic, "*");
+            consumer.start();
+        });
         return consumer;
     }
 

@@ -69,7 +69,7 @@ public final class GrpcDriver implements Driver {
 
             @Override
             public void sendAsync(byte[] body, Consumer<Boolean> callback) {
-                var unused =
+                var _ =
                         producer.sendAsync(message(body))
                                 .whenComplete((_, failure) -> callback.accept(failure == null));
             }

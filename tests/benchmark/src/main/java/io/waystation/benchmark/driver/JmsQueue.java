@@ -87,10 +87,9 @@ final class JmsQueue {
         Executor threads = task -> Thread.ofPlatform().start(task);
         CompletableFuture.allOf(
                         connect(JMSContext.AUTO_ACKNOWLEDGE, senders, senders).stream()
-                                .map(
-                                        session ->
-                                                CompletableFuture.runAsync(
-                                                        () -> sendWhile(left, session), threads))
+                                .map(session ->
+                                        CompletableFuture.runAsync(
+                                                () -> sendWhile(left, session), threads))
                                 .toArray(CompletableFuture[]::new))
                 .join();
         disconnect();

@@ -52,7 +52,7 @@ public final class WaystationDriver implements TopicDriver {
 
             @Override
             public void sendAsync(byte[] body, Consumer<Boolean> callback) {
-                var unused =
+                var _ =
                         producer.sendAsync(Message.of(topic, body))
                                 .whenComplete((_, failure) -> callback.accept(failure == null));
             }

@@ -56,11 +56,10 @@ final class FailoverRun {
                                 .setClientConfiguration(configuration)
                                 .setConsumerGroup("G")
                                 .setSubscriptionExpressions(Map.of(TOPIC, FilterExpression.SUB_ALL))
-                                .setMessageListener(
-                                        _ -> {
-                                            receives.record();
-                                            return ConsumeResult.SUCCESS;
-                                        })
+                                .setMessageListener(_ -> {
+                                    receives.record();
+                                    return ConsumeResult.SUCCESS;
+                                })
                                 .build()) {
             AtomicBoolean isDone = new AtomicBoolean();
             Thread sender = Thread.ofPlatform().daemon().start(() -> send(producer, sends, isDone));

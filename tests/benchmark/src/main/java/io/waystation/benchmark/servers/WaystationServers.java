@@ -131,12 +131,11 @@ final class WaystationServers implements Servers {
                 Awaitility.await("the route of " + topic)
                         .atMost(Waits.LIMIT)
                         .ignoreExceptions()
-                        .until(
-                                () -> {
-                                    client.admin().putTopic(config);
-                                    return client.admin().topicStats(topic).size()
-                                            == QUEUES * cluster.plan().groups();
-                                });
+                        .until(() -> {
+                            client.admin().putTopic(config);
+                            return client.admin().topicStats(topic).size()
+                                    == QUEUES * cluster.plan().groups();
+                        });
             }
         }
     }

@@ -26,13 +26,12 @@ final class CompareTest {
         assertEquals(
                 List.of("WAYSTATION 5000 true", "ARTEMIS 7 false"),
                 sides.stream()
-                        .map(
-                                side ->
-                                        side.layout.product()
-                                                + " "
-                                                + side.listeners
-                                                + " "
-                                                + side.layout.isSecured())
+                        .map(side ->
+                                side.layout.product()
+                                        + " "
+                                        + side.listeners
+                                        + " "
+                                        + side.layout.isSecured())
                         .toList());
     }
 

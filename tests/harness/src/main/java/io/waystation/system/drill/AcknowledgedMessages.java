@@ -54,8 +54,7 @@ public final class AcknowledgedMessages implements AutoCloseable {
         this.topic = topic;
         client = Waystation.connect(options.apply(nameServers));
         producer = client.producer(ProducerOptions.group(GROUP));
-        var unused =
-                sender.scheduleWithFixedDelay(this::send, 0, INTERVAL_MS, TimeUnit.MILLISECONDS);
+        var _ = sender.scheduleWithFixedDelay(this::send, 0, INTERVAL_MS, TimeUnit.MILLISECONDS);
     }
 
     private void send() {

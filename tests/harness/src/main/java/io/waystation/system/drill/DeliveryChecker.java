@@ -113,16 +113,15 @@ public final class DeliveryChecker {
                 .forEach(message -> byKey.put(message.key(), message));
         Map<String, Acknowledged> last = new HashMap<>();
         stored.stream()
-                .sorted(Comparator.comparing(Stored::queue).thenComparing(Stored::offset))
+                .sorted(Comparator.comparing(Stored::queue).thenComparingLong(Stored::offset))
                 .map(message -> byKey.get(message.key()))
                 .filter(Objects::nonNull)
-                .forEach(
-                        message -> {
-                            String lane = message.producer() + "@" + message.queue();
-                            Acknowledged before = last.put(lane, message);
-                            if (before != null && before.sequence() > message.sequence()) {
-                                violations.add("out of order: " + message + " after " + before);
-                            }
-                        });
+                .forEach(message -> {
+                    String lane = message.producer() + "@" + message.queue();
+                    Acknowledged before = last.put(lane, message);
+                    if (before != null && before.sequence() > message.sequence()) {
+                        violations.add("out of order: " + message + " after " + before);
+                    }
+                });
     }
 }

@@ -99,13 +99,12 @@ public final class KillDrill {
      * result.
      */
     public Report run(int kills) {
-        return during(
-                () -> {
-                    for (int i = 0; i < kills; i++) {
-                        awaitAcknowledged(random.nextInt(ACKNOWLEDGED_MIN, ACKNOWLEDGED_MAX));
-                        killAndRestart();
-                    }
-                });
+        return during(() -> {
+            for (int i = 0; i < kills; i++) {
+                awaitAcknowledged(random.nextInt(ACKNOWLEDGED_MIN, ACKNOWLEDGED_MAX));
+                killAndRestart();
+            }
+        });
     }
 
     /** Runs the load while the given action injects faults, and checks the result. */

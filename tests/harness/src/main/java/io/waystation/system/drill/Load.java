@@ -41,74 +41,68 @@ final class Load {
     /** Starts a producer that sends single messages synchronously. */
     void sendOneByOne(String name, Producer producer) {
         ordered.add(name);
-        run(
-                () -> {
-                    for (long i = 0; gate.awaitUp(); i++) {
-                        Outgoing message = message(name, i);
-                        try {
-                            record(name, i, producer.send(message));
-                        } catch (ClientFailure unknown) {
-                            noteFailure(unknown);
-                            UpGate.backOff();
-                        }
-                    }
-                });
+        run(() -> {
+            for (long i = 0; gate.awaitUp(); i++) {
+                Outgoing message = message(name, i);
+                try {
+                    record(name, i, producer.send(message));
+                } catch (ClientFailure unknown) {
+                    noteFailure(unknown);
+                    UpGate.backOff();
+                }
+            }
+        });
     }
 
     /** Starts a producer that sends batches synchronously. */
     void sendBatches(String name, Producer producer) {
         ordered.add(name);
-        run(
-                () -> {
-                    for (long first = 0; gate.awaitUp(); first += BATCH) {
-                        long from = first;
-                        List<Outgoing> batch =
-                                IntStream.range(0, BATCH)
-                                        .mapToObj(i -> message(name, from + i))
-                                        .toList();
-                        try {
-                            recordBatch(name, from, producer.sendBatch(batch));
-                        } catch (ClientFailure unknown) {
-                            noteFailure(unknown);
-                            UpGate.backOff();
-                        }
-                    }
-                });
+        run(() -> {
+            for (long first = 0; gate.awaitUp(); first += BATCH) {
+                long from = first;
+                List<Outgoing> batch =
+                        IntStream.range(0, BATCH).mapToObj(i -> message(name, from + i)).toList();
+                try {
+                    recordBatch(name, from, producer.sendBatch(batch));
+                } catch (ClientFailure unknown) {
+                    noteFailure(unknown);
+                    UpGate.backOff();
+                }
+            }
+        });
     }
 
     /** Starts a producer that keeps many messages in flight. */
     void sendAsynchronously(String name, Producer producer) {
-        run(
-                () -> {
-                    Semaphore inFlight = new Semaphore(IN_FLIGHT_MAX);
-                    AtomicBoolean hasFailed = new AtomicBoolean();
-                    for (long i = 0; gate.awaitUp(); i++) {
-                        long sequence = i;
-                        inFlight.acquireUninterruptibly();
-                        if (hasFailed.getAndSet(false)) {
-                            UpGate.backOff();
-                        }
-                        try {
-                            var unused =
-                                    producer.sendAsync(message(name, i))
-                                            .whenComplete(
-                                                    (sent, failure) -> {
-                                                        if (failure == null) {
-                                                            record(name, sequence, sent);
-                                                        } else {
-                                                            noteFailure(failure);
-                                                            hasFailed.set(true);
-                                                        }
-                                                        inFlight.release();
-                                                    });
-                        } catch (ClientFailure unknown) {
-                            noteFailure(unknown);
-                            inFlight.release();
-                            UpGate.backOff();
-                        }
-                    }
-                    inFlight.acquireUninterruptibly(IN_FLIGHT_MAX);
-                });
+        run(() -> {
+            Semaphore inFlight = new Semaphore(IN_FLIGHT_MAX);
+            AtomicBoolean hasFailed = new AtomicBoolean();
+            for (long i = 0; gate.awaitUp(); i++) {
+                long sequence = i;
+                inFlight.acquireUninterruptibly();
+                if (hasFailed.getAndSet(false)) {
+                    UpGate.backOff();
+                }
+                try {
+                    var _ =
+                            producer.sendAsync(message(name, i))
+                                    .whenComplete((sent, failure) -> {
+                                        if (failure == null) {
+                                            record(name, sequence, sent);
+                                        } else {
+                                            noteFailure(failure);
+                                            hasFailed.set(true);
+                                        }
+                                        inFlight.release();
+                                    });
+                } catch (ClientFailure unknown) {
+                    noteFailure(unknown);
+                    inFlight.release();
+                    UpGate.backOff();
+                }
+            }
+            inFlight.acquireUninterruptibly(IN_FLIGHT_MAX);
+        });
     }
 
     /** Returns the names of the synchronous producers, whose messages must be stored in order. */

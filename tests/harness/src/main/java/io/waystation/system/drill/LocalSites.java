@@ -73,17 +73,15 @@ public final class LocalSites implements AutoCloseable {
                         links ->
                                 !links.isEmpty()
                                         && links.valueStream()
-                                                .allMatch(
-                                                        link ->
-                                                                link.path("primary")
-                                                                                .asText()
-                                                                                .equals(primary)
-                                                                        && link.path("state")
-                                                                                .asText()
-                                                                                .equals(state)
-                                                                        && link.path("lagBytes")
-                                                                                        .asLong()
-                                                                                <= 0));
+                                                .allMatch(link ->
+                                                        link.path("primary")
+                                                                        .asText()
+                                                                        .equals(primary)
+                                                                && link.path("state")
+                                                                        .asText()
+                                                                        .equals(state)
+                                                                && link.path("lagBytes").asLong()
+                                                                        <= 0));
     }
 
     /**

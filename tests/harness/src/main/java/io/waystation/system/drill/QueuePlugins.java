@@ -33,11 +33,8 @@ public final class QueuePlugins implements AutoCloseable {
     public QueuePlugins(TestCluster cluster) {
         this.cluster = cluster;
         try {
-            cluster.start(
-                    nodes ->
-                            nodes.plan()
-                                    .nodeNames()
-                                    .forEach(node -> choosePorts(node, nodes.home(node))));
+            cluster.start(nodes ->
+                    nodes.plan().nodeNames().forEach(node -> choosePorts(node, nodes.home(node))));
             cluster.setUpAdministrator();
             installAt(cluster.cluster().plan().nodeNames().getFirst());
         } catch (RuntimeException | Error e) {
@@ -58,10 +55,8 @@ public final class QueuePlugins implements AutoCloseable {
 
     /** Installs the plugins at a node's site. Each site has its own plugins. */
     public void installAt(String node) {
-        PROTOCOLS.forEach(
-                name ->
-                        cluster.commandAsAdministratorAt(
-                                node, "plugin", "install", "protocol-" + name));
+        PROTOCOLS.forEach(name ->
+                cluster.commandAsAdministratorAt(node, "plugin", "install", "protocol-" + name));
         awaitOpen(node);
     }
 
@@ -84,12 +79,9 @@ public final class QueuePlugins implements AutoCloseable {
             Awaitility.await()
                     .atMost(TestCluster.LIMIT)
                     .ignoreExceptions()
-                    .untilAsserted(
-                            () ->
-                                    new Socket(
-                                                    InetAddress.getLoopbackAddress(),
-                                                    port(protocol, node))
-                                            .close());
+                    .untilAsserted(() ->
+                            new Socket(InetAddress.getLoopbackAddress(), port(protocol, node))
+                                    .close());
         }
     }
 

@@ -58,11 +58,8 @@ public final class Runbook {
         Deque<Object> remaining = new ArrayDeque<>(List.of(values));
         String[] arguments =
                 Stream.of(commands.getFirst().split(" ", -1))
-                        .map(
-                                word ->
-                                        PLACEHOLDER.matcher(word).matches()
-                                                ? remaining.remove()
-                                                : word)
+                        .map(word ->
+                                PLACEHOLDER.matcher(word).matches() ? remaining.remove() : word)
                         .map(Object::toString)
                         .toArray(String[]::new);
         if (!remaining.isEmpty()) {

@@ -67,11 +67,10 @@ final class Calls {
     }
 
     static void run(Action action) {
-        get(
-                () -> {
-                    action.run();
-                    return true;
-                });
+        get(() -> {
+            action.run();
+            return true;
+        });
     }
 
     /**

@@ -132,18 +132,16 @@ public final class DefaultApplication {
 
     private static void repeat(String topic, Send send) {
         Thread.ofPlatform()
-                .start(
-                        () -> {
-                            for (int number = 0; ; number++) {
-                                Message message =
-                                        new Message(
-                                                topic, "", Integer.toString(number), new byte[100]);
-                                if (attempt(send, message)) {
-                                    print("sent", message, "");
-                                }
-                                LockSupport.parkNanos(PAUSE_NS);
-                            }
-                        });
+                .start(() -> {
+                    for (int number = 0; ; number++) {
+                        Message message =
+                                new Message(topic, "", Integer.toString(number), new byte[100]);
+                        if (attempt(send, message)) {
+                            print("sent", message, "");
+                        }
+                        LockSupport.parkNanos(PAUSE_NS);
+                    }
+                });
     }
 
     private static boolean attempt(Send send, Message message) {

@@ -32,11 +32,10 @@ final class DriverAdmin implements Admin {
     @Override
     public Route route(String topic) {
         Object data =
-                Calls.get(
-                        () ->
-                                DefaultMQAdminExt.class
-                                        .getMethod("examineTopicRouteInfo", String.class)
-                                        .invoke(admin, topic));
+                Calls.get(() ->
+                        DefaultMQAdminExt.class
+                                .getMethod("examineTopicRouteInfo", String.class)
+                                .invoke(admin, topic));
         return new Route(
                 ((Collection<?>) Calls.read(data, "getBrokerDatas"))
                         .stream().map(DriverAdmin::broker).toList(),
@@ -65,12 +64,11 @@ final class DriverAdmin implements Admin {
     public Map<String, Set<String>> clusters() {
         Map<String, Set<String>> clusters = new TreeMap<>();
         clusterTable("getClusterAddrTable")
-                .forEach(
-                        (name, members) -> {
-                            Set<String> names = new TreeSet<>();
-                            ((Collection<?>) members).forEach(member -> names.add((String) member));
-                            clusters.put((String) name, names);
-                        });
+                .forEach((name, members) -> {
+                    Set<String> names = new TreeSet<>();
+                    ((Collection<?>) members).forEach(member -> names.add((String) member));
+                    clusters.put((String) name, names);
+                });
         return clusters;
     }
 
@@ -99,12 +97,10 @@ final class DriverAdmin implements Admin {
     @Override
     public long lag(String group, String topic) {
         Object stats =
-                Calls.get(
-                        () ->
-                                DefaultMQAdminExt.class
-                                        .getMethod(
-                                                "examineConsumeStats", String.class, String.class)
-                                        .invoke(admin, group, topic));
+                Calls.get(() ->
+                        DefaultMQAdminExt.class
+                                .getMethod("examineConsumeStats", String.class, String.class)
+                                .invoke(admin, group, topic));
         return (long) Calls.read(stats, "computeTotalDiff");
     }
 

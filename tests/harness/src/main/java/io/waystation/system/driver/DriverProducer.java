@@ -44,23 +44,20 @@ final class DriverProducer implements Producer {
 
     @Override
     public Sent send(Outgoing message, QueueRef queue) {
-        return Calls.get(
-                () ->
-                        Translation.sent(
-                                producer.send(
-                                        Translation.message(message), Translation.queue(queue))));
+        return Calls.get(() ->
+                Translation.sent(
+                        producer.send(Translation.message(message), Translation.queue(queue))));
     }
 
     @Override
     public Sent sendSelected(Outgoing message, int key) {
-        return Calls.get(
-                () ->
-                        Translation.sent(
-                                producer.send(
-                                        Translation.message(message),
-                                        (queues, sent, argument) ->
-                                                queues.get((int) argument % queues.size()),
-                                        key)));
+        return Calls.get(() ->
+                Translation.sent(
+                        producer.send(
+                                Translation.message(message),
+                                (queues, sent, argument) ->
+                                        queues.get((int) argument % queues.size()),
+                                key)));
     }
 
     @Override
@@ -98,11 +95,10 @@ final class DriverProducer implements Producer {
 
     @Override
     public String request(Outgoing message, long timeoutMs) {
-        return Calls.get(
-                () ->
-                        new String(
-                                producer.request(Translation.message(message), timeoutMs).getBody(),
-                                StandardCharsets.UTF_8));
+        return Calls.get(() ->
+                new String(
+                        producer.request(Translation.message(message), timeoutMs).getBody(),
+                        StandardCharsets.UTF_8));
     }
 
     @Override

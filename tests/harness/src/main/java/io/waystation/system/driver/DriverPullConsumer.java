@@ -42,20 +42,17 @@ final class DriverPullConsumer implements PullConsumer {
 
     @Override
     public Pulled pull(QueueRef queue, String expression, long offset, int countMax) {
-        return Calls.get(
-                () ->
-                        Translation.pulled(
-                                consumer.pull(
-                                        Translation.queue(queue), expression, offset, countMax)));
+        return Calls.get(() ->
+                Translation.pulled(
+                        consumer.pull(Translation.queue(queue), expression, offset, countMax)));
     }
 
     @Override
     public Pulled pullOrWait(QueueRef queue, String expression, long offset, int countMax) {
-        return Calls.get(
-                () ->
-                        Translation.pulled(
-                                consumer.pullBlockIfNotFound(
-                                        Translation.queue(queue), expression, offset, countMax)));
+        return Calls.get(() ->
+                Translation.pulled(
+                        consumer.pullBlockIfNotFound(
+                                Translation.queue(queue), expression, offset, countMax)));
     }
 
     @Override
@@ -75,12 +72,10 @@ final class DriverPullConsumer implements PullConsumer {
 
     @Override
     public void commit(QueueRef queue, long offset) {
-        Calls.run(
-                () ->
-                        consumer.getDefaultMQPullConsumerImpl()
-                                .getOffsetStore()
-                                .updateConsumeOffsetToBroker(
-                                        Translation.queue(queue), offset, false));
+        Calls.run(() ->
+                consumer.getDefaultMQPullConsumerImpl()
+                        .getOffsetStore()
+                        .updateConsumeOffsetToBroker(Translation.queue(queue), offset, false));
     }
 
     @Override

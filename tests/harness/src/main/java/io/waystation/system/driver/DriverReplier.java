@@ -46,12 +46,11 @@ final class DriverReplier implements PushConsumer {
 
     private void reply(Message request, UnaryOperator<String> responder) {
         String body = responder.apply(new String(request.getBody(), StandardCharsets.UTF_8));
-        Calls.run(
-                () ->
-                        replyProducer.send(
-                                MessageUtil.createReplyMessage(
-                                        request, body.getBytes(StandardCharsets.UTF_8)),
-                                DriverClient.TIMEOUT_MS));
+        Calls.run(() ->
+                replyProducer.send(
+                        MessageUtil.createReplyMessage(
+                                request, body.getBytes(StandardCharsets.UTF_8)),
+                        DriverClient.TIMEOUT_MS));
     }
 
     @Override

@@ -34,11 +34,9 @@ final class DriverTransactionProducer implements TransactionProducer {
 
     @Override
     public Sent send(Outgoing message, Outcome outcome) {
-        return Calls.get(
-                () ->
-                        Translation.sent(
-                                producer.sendMessageInTransaction(
-                                        Translation.message(message), outcome)));
+        return Calls.get(() ->
+                Translation.sent(
+                        producer.sendMessageInTransaction(Translation.message(message), outcome)));
     }
 
     @Override

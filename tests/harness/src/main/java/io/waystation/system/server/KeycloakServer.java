@@ -161,12 +161,11 @@ public final class KeycloakServer implements AutoCloseable {
             throws IOException, InterruptedException {
         String form =
                 fields.entrySet().stream()
-                        .map(
-                                field ->
-                                        field.getKey()
-                                                + "="
-                                                + URLEncoder.encode(
-                                                        field.getValue(), StandardCharsets.UTF_8))
+                        .map(field ->
+                                field.getKey()
+                                        + "="
+                                        + URLEncoder.encode(
+                                                field.getValue(), StandardCharsets.UTF_8))
                         .collect(Collectors.joining("&", "grant_type=password&", ""));
         return JSON.readTree(
                 send(

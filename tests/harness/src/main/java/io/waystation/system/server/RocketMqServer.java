@@ -265,11 +265,8 @@ final class RocketMqServer implements MessageServer {
                                 Locations.root()
                                         .resolve("tests/system/rocketmq-4.9.8/target/server/*")),
                         Locations.rocketMqJars("4.9.8").stream()
-                                .filter(
-                                        jar ->
-                                                !jar.getFileName()
-                                                        .toString()
-                                                        .startsWith("rocketmq-")))
+                                .filter(jar ->
+                                        !jar.getFileName().toString().startsWith("rocketmq-")))
                 .toList();
     }
 

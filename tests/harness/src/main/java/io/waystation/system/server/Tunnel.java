@@ -61,21 +61,20 @@ public final class Tunnel implements AutoCloseable {
     private static void copy(InputStream from, OutputStream to, Process node) {
         Thread.ofPlatform()
                 .daemon()
-                .start(
-                        () -> {
-                            try (to) {
-                                byte[] buffer = new byte[65_536];
-                                for (int length = from.read(buffer);
-                                        length > 0;
-                                        length = from.read(buffer)) {
-                                    to.write(buffer, 0, length);
-                                    to.flush();
-                                }
-                            } catch (IOException ignored) {
-                                // One side has closed the connection.
-                            }
-                            node.destroy();
-                        });
+                .start(() -> {
+                    try (to) {
+                        byte[] buffer = new byte[65_536];
+                        for (int length = from.read(buffer);
+                                length > 0;
+                                length = from.read(buffer)) {
+                            to.write(buffer, 0, length);
+                            to.flush();
+                        }
+                    } catch (IOException ignored) {
+                        // One side has closed the connection.
+                    }
+                    node.destroy();
+                });
     }
 
     @Override

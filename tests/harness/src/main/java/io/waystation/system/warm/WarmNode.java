@@ -68,7 +68,7 @@ public final class WarmNode implements StartedNode {
             }
         }
         terminate();
-        int unused = awaitExit();
+        int _ = awaitExit();
     }
 
     /**

@@ -96,10 +96,8 @@ final class BridgeBenchmark {
         api.put("/bridge-brokers/artemis", Map.of("url", url(artemis)));
         Vendor.ARTEMIS
                 .clientJars()
-                .forEach(
-                        jar ->
-                                api.upload(
-                                        "/bridge-brokers/artemis/files/" + jar.getFileName(), jar));
+                .forEach(jar ->
+                        api.upload("/bridge-brokers/artemis/files/" + jar.getFileName(), jar));
         api.post(
                 "/bridges",
                 Map.of(

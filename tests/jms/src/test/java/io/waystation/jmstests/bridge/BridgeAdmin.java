@@ -112,11 +112,8 @@ record BridgeAdmin(ApiClient api) implements AutoCloseable {
                 () ->
                         api.get("/alarms")
                                 .valueStream()
-                                .filter(
-                                        alarm ->
-                                                alarm.path("name")
-                                                        .asText()
-                                                        .equals("BRIDGE_MISSING"))
+                                .filter(alarm ->
+                                        alarm.path("name").asText().equals("BRIDGE_MISSING"))
                                 .map(alarm -> alarm.path("of").asText())
                                 .toList(),
                 List.of(bridges)::equals);

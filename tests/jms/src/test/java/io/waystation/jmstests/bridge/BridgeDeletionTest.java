@@ -60,17 +60,16 @@ final class BridgeDeletionTest extends BridgeFixture {
             MessageConsumer subscriber =
                     theirs.session.createConsumer(theirs.session.createTopic(topic));
             Future<?> publisher =
-                    threads.submit(
-                            () -> {
-                                while (!isDone.get()) {
-                                    ours.producer.send(
-                                            ours.session.createTopic(topic),
-                                            ours.session.createTextMessage("m" + sent.get()));
-                                    sent.incrementAndGet();
-                                    Thread.sleep(50);
-                                }
-                                return null;
-                            });
+                    threads.submit(() -> {
+                        while (!isDone.get()) {
+                            ours.producer.send(
+                                    ours.session.createTopic(topic),
+                                    ours.session.createTextMessage("m" + sent.get()));
+                            sent.incrementAndGet();
+                            Thread.sleep(50);
+                        }
+                        return null;
+                    });
             try {
                 assertEquals("m0", ((TextMessage) Application.receive(subscriber)).getText());
                 admin.await("OUTBOUND", "depth", 0);

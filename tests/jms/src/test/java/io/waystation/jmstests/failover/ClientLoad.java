@@ -92,7 +92,7 @@ final class ClientLoad implements AutoCloseable {
         String body = nextBody();
         var result = producer.sendAsync(Message.of(TOPIC, body));
         inFlight.acquireUninterruptibly();
-        var unused =
+        var _ =
                 result.thenAccept(receipt -> record(body, receipt.queue()))
                         .whenComplete((_, _) -> inFlight.release());
     }
@@ -126,7 +126,7 @@ final class ClientLoad implements AutoCloseable {
         while (!delivered.containsAll(acknowledged)
                 && System.nanoTime() - startNs < TestCluster.LIMIT.toNanos()) {
             deliveries.drainPermits();
-            boolean unused = deliveries.tryAcquire(1, TimeUnit.SECONDS);
+            boolean _ = deliveries.tryAcquire(1, TimeUnit.SECONDS);
         }
         assertEquals(
                 List.of(), missing(acknowledged, delivered), "acknowledged, but not delivered");

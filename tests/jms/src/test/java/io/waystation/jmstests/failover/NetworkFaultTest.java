@@ -54,13 +54,12 @@ class NetworkFaultTest extends JmsFixture {
         MessageProducer producer = sender.createProducer(queue);
         broker.relay.hold(TcpRelay.Direction.BACKWARD);
         Future<?> sending =
-                inBackground(
-                        () -> {
-                            producer.send(sender.createTextMessage("a"));
-                            if (isTransacted) {
-                                sender.commit();
-                            }
-                        });
+                inBackground(() -> {
+                    producer.send(sender.createTextMessage("a"));
+                    if (isTransacted) {
+                        sender.commit();
+                    }
+                });
         expectInQueue("a");
         assertFalse(sending.isDone());
         broker.dropSockets();
@@ -156,12 +155,10 @@ class NetworkFaultTest extends JmsFixture {
         sendIn(transacted, queue, "a");
         broker.relay.hold(TcpRelay.Direction.BACKWARD);
         Future<?> committing =
-                inBackground(
-                        () ->
-                                assertEquals(
-                                        JMSException.class,
-                                        assertThrows(JMSException.class, transacted::commit)
-                                                .getClass()));
+                inBackground(() ->
+                        assertEquals(
+                                JMSException.class,
+                                assertThrows(JMSException.class, transacted::commit).getClass()));
         expectInQueue("a");
         broker.relay.reset();
         committing.get();

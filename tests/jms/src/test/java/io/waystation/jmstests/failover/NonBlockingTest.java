@@ -65,14 +65,13 @@ class NonBlockingTest extends JmsFixture {
         producer.send(queue, sender.createTextMessage("a"));
         producer.send(queue, sender.createTextMessage("b"));
         Future<?> persistent =
-                inBackground(
-                        () ->
-                                producer.send(
-                                        queue,
-                                        sender.createTextMessage("c"),
-                                        DeliveryMode.PERSISTENT,
-                                        4,
-                                        0));
+                inBackground(() ->
+                        producer.send(
+                                queue,
+                                sender.createTextMessage("c"),
+                                DeliveryMode.PERSISTENT,
+                                4,
+                                0));
 
         MessageConsumer consumer = session.createConsumer(queue);
         expect(consumer, "a", "b", "c");
@@ -94,14 +93,13 @@ class NonBlockingTest extends JmsFixture {
         broker.relay.hold(TcpRelay.Direction.FORWARD);
 
         Future<?> sending =
-                inBackground(
-                        () -> {
-                            for (String text : texts) {
-                                producer.send(queue, sender.createTextMessage(text));
-                                returned.incrementAndGet();
-                            }
-                            relayed.close();
-                        });
+                inBackground(() -> {
+                    for (String text : texts) {
+                        producer.send(queue, sender.createTextMessage(text));
+                        returned.incrementAndGet();
+                    }
+                    relayed.close();
+                });
 
         Awaitility.await()
                 .atMost(Duration.ofMillis(WAIT_MS))

@@ -38,15 +38,14 @@ final class DispatchTest extends MigrationFixture {
         Phaser allBusy = new Phaser(LISTENERS);
         for (int i = 0; i < LISTENERS; i++) {
             int listener = i;
-            listen(
-                    message -> {
-                        if (burst.getCount() > 0) {
-                            burst.countDown();
-                        } else {
-                            allBusy.arriveAndAwaitAdvance();
-                            done.add(listener);
-                        }
-                    });
+            listen(message -> {
+                if (burst.getCount() > 0) {
+                    burst.countDown();
+                } else {
+                    allBusy.arriveAndAwaitAdvance();
+                    done.add(listener);
+                }
+            });
             if (i == 0) {
                 send(queue, numbers(0, BURST));
                 assertTrue(burst.await(WAIT_MS, TimeUnit.MILLISECONDS));

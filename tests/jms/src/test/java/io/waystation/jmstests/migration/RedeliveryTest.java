@@ -52,14 +52,9 @@ class RedeliveryTest extends MigrationFixture {
         Session acknowledging = prepareOutage(Session.CLIENT_ACKNOWLEDGE);
         acknowledging
                 .createConsumer(queue)
-                .setMessageListener(
-                        message ->
-                                runUnchecked(
-                                        () ->
-                                                process(
-                                                        message,
-                                                        message::acknowledge,
-                                                        acknowledging::recover)));
+                .setMessageListener(message ->
+                        runUnchecked(() ->
+                                process(message, message::acknowledge, acknowledging::recover)));
         expectAllProcessed();
     }
 

@@ -380,11 +380,10 @@ class OpenWireDeliveryTest extends OpenWireFixture {
         XAResource recovery = xaSession().getXAResource();
         Xid found =
                 Stream.of(recovery.recover(XAResource.TMSTARTRSCAN))
-                        .filter(
-                                each ->
-                                        Arrays.equals(
-                                                each.getGlobalTransactionId(),
-                                                xid.getGlobalTransactionId()))
+                        .filter(each ->
+                                Arrays.equals(
+                                        each.getGlobalTransactionId(),
+                                        xid.getGlobalTransactionId()))
                         .findFirst()
                         .orElseThrow();
         recovery.commit(found, false);

@@ -243,11 +243,10 @@ class OpenWireReconnectTest extends OpenWireFixture {
 
     private static Future<?> inBackground(Action action) {
         FutureTask<?> task =
-                new FutureTask<>(
-                        () -> {
-                            action.run();
-                            return null;
-                        });
+                new FutureTask<>(() -> {
+                    action.run();
+                    return null;
+                });
         Thread.ofPlatform().daemon().start(task);
         return task;
     }

@@ -206,12 +206,9 @@ class AmqpTest {
                     producer.encode(annotations, properties, body, footer),
                     producer.encode(
                             message.sections().stream()
-                                    .filter(
-                                            each ->
-                                                    !(each instanceof Header
-                                                            || each
-                                                                    instanceof
-                                                                    ApplicationProperties))
+                                    .filter(each ->
+                                            !(each instanceof Header
+                                                    || each instanceof ApplicationProperties))
                                     .toArray()));
         }
         Map<String, Object> explained = dead.section(ApplicationProperties.class).getValue();

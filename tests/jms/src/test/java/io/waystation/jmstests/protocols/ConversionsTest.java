@@ -63,11 +63,10 @@ class ConversionsTest {
 
     static Stream<Arguments> pairs() {
         return Stream.of(Side.values())
-                .flatMap(
-                        from ->
-                                Stream.of(Side.values())
-                                        .filter(to -> from != Side.LINKED_TOPIC || to != from)
-                                        .map(to -> Arguments.of(from, to)));
+                .flatMap(from ->
+                        Stream.of(Side.values())
+                                .filter(to -> from != Side.LINKED_TOPIC || to != from)
+                                .map(to -> Arguments.of(from, to)));
     }
 
     @ParameterizedTest

@@ -218,7 +218,7 @@ class ExampleProgramsTest {
                             "1.2")) {
                 script.send("/queue/orders", "later");
             }
-            String unused = broker.killMaster();
+            String _ = broker.killMaster();
             assertEquals(
                     "later",
                     qpid.createConsumer(qpid.createQueue("orders")).receiveBody(String.class));

@@ -119,12 +119,11 @@ class ProtocolAccessTest {
     @Test
     void theLoadBalancersConfigurationHasTheirPorts() {
         String configuration = PLUGINS.cluster().commandAsAdministrator("cluster", "load-balancer");
-        QueuePlugins.PROTOCOLS.forEach(
-                protocol ->
-                        assertTrue(
-                                configuration.contains("protocol-" + protocol)
-                                        && configuration.contains(":" + PLUGINS.port(protocol)),
-                                configuration));
+        QueuePlugins.PROTOCOLS.forEach(protocol ->
+                assertTrue(
+                        configuration.contains("protocol-" + protocol)
+                                && configuration.contains(":" + PLUGINS.port(protocol)),
+                        configuration));
     }
 
     private static void awaitListed(String protocol) throws Exception {
@@ -133,12 +132,8 @@ class ProtocolAccessTest {
                         "the connection",
                         () ->
                                 API.get("/connections").findParents("protocol").stream()
-                                        .anyMatch(
-                                                each ->
-                                                        each.path("protocol")
-                                                                        .asText()
-                                                                        .equals(protocol)
-                                                                && each.toString()
-                                                                        .contains("shop-user")));
+                                        .anyMatch(each ->
+                                                each.path("protocol").asText().equals(protocol)
+                                                        && each.toString().contains("shop-user")));
     }
 }

@@ -125,15 +125,14 @@ class ProtocolFailoverTest {
             throws Exception {
         Map<Traffic, List<String>> running = new LinkedHashMap<>();
         for (String protocol : QueuePlugins.PROTOCOLS) {
-            addresses.forEach(
-                    nodes ->
-                            running.put(
-                                    new Traffic(
-                                            protocol,
-                                            nodes.stream()
-                                                    .map(node -> plugins.port(protocol, node))
-                                                    .toList()),
-                                    nodes));
+            addresses.forEach(nodes ->
+                    running.put(
+                            new Traffic(
+                                    protocol,
+                                    nodes.stream()
+                                            .map(node -> plugins.port(protocol, node))
+                                            .toList()),
+                            nodes));
         }
         try {
             running.keySet().forEach(Traffic::awaitProgress);

@@ -57,10 +57,9 @@ final class SuiteRun {
                 LauncherDiscoveryRequestBuilder.request()
                         .selectors(
                                 Stream.of(packages)
-                                        .map(
-                                                name ->
-                                                        DiscoverySelectors.selectPackage(
-                                                                "io.waystation.jmstests." + name))
+                                        .map(name ->
+                                                DiscoverySelectors.selectPackage(
+                                                        "io.waystation.jmstests." + name))
                                         .toList())
                         .configurationParameter("junit.jupiter.execution.parallel.enabled", "true")
                         .configurationParameter(

@@ -104,16 +104,13 @@ final class Traffic implements AutoCloseable {
         connection.setExceptionListener(problems::add);
         Session receiver = connection.createSession();
         receiver.createConsumer(receiver.createQueue(queue))
-                .setMessageListener(
-                        message -> {
-                            try {
-                                onMessage(
-                                        ((TextMessage) message).getText(),
-                                        message.getJMSRedelivered());
-                            } catch (JMSException e) {
-                                problems.add(e);
-                            }
-                        });
+                .setMessageListener(message -> {
+                    try {
+                        onMessage(((TextMessage) message).getText(), message.getJMSRedelivered());
+                    } catch (JMSException e) {
+                        problems.add(e);
+                    }
+                });
         connection.start();
         Session session = connection.createSession();
         MessageProducer producer = session.createProducer(session.createQueue(queue));

@@ -40,11 +40,10 @@ class ApplicationServerTest extends JmsFixture {
         @Override
         public void start() {
             Thread.ofPlatform()
-                    .start(
-                            () -> {
-                                session.run();
-                                pool.add(this);
-                            });
+                    .start(() -> {
+                        session.run();
+                        pool.add(this);
+                    });
         }
     }
 
@@ -54,17 +53,15 @@ class ApplicationServerTest extends JmsFixture {
         BlockingQueue<String> committed = new LinkedBlockingQueue<>();
         for (int i = 0; i < 3; i++) {
             Session pooled = connection.createSession(Session.SESSION_TRANSACTED);
-            pooled.setMessageListener(
-                    message ->
-                            runUnchecked(
-                                    () -> {
-                                        if (message.getJMSRedelivered()) {
-                                            pooled.commit();
-                                            committed.add(text(message));
-                                        } else {
-                                            pooled.rollback();
-                                        }
-                                    }));
+            pooled.setMessageListener(message ->
+                    runUnchecked(() -> {
+                        if (message.getJMSRedelivered()) {
+                            pooled.commit();
+                            committed.add(text(message));
+                        } else {
+                            pooled.rollback();
+                        }
+                    }));
             idle.add(new PooledSession(pooled, idle));
         }
         ServerSessionPool pool =
@@ -94,14 +91,13 @@ class ApplicationServerTest extends JmsFixture {
         resource.start(xid, XAResource.TMNOFLAGS);
         CompletableFuture<Boolean> reaped = new CompletableFuture<>();
         Thread.ofPlatform()
-                .start(
-                        () ->
-                                check(
-                                        reaped,
-                                        () -> {
-                                            resource.end(xid, XAResource.TMFAIL);
-                                            resource.rollback(xid);
-                                        }));
+                .start(() ->
+                        check(
+                                reaped,
+                                () -> {
+                                    resource.end(xid, XAResource.TMFAIL);
+                                    resource.rollback(xid);
+                                }));
         reaped.get();
         assertThrows(TransactionRolledBackException.class, () -> sendIn(xa, queue, "late"));
         expectInQueue();

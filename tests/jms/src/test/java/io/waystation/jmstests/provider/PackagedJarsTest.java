@@ -70,6 +70,10 @@ class PackagedJarsTest {
     @Tag("full")
     @Tag("jms")
     void theJavaxJarRunsOnJava8() throws Exception {
+        runOnJava8();
+    }
+
+    private void runOnJava8() throws Exception {
         String javaHome = System.getenv("JAVA8_HOME");
         String problem = "Set JAVA8_HOME to a Java 8 runtime";
         assumeTrue(javaHome != null || Boolean.parseBoolean(System.getenv("CI")), problem);
@@ -107,7 +111,7 @@ class PackagedJarsTest {
             assertRefused("connectTimeoutMs=3000", "may require TLS");
             assertRefused("connectTimeoutMs=5000&tls=true", "certificate was rejected");
             assertRefused("trustStore=missing.pem", "Cannot read trusted certificates");
-            theJavaxJarRunsOnJava8();
+            runOnJava8();
         }
     }
 

@@ -72,15 +72,13 @@ class AcknowledgementTest extends SpecFixture {
         BlockingQueue<String> seen = new LinkedBlockingQueue<>();
         send(queue, "a", "b");
         session.createConsumer(queue)
-                .setMessageListener(
-                        message -> {
-                            String attempt =
-                                    text(message) + unchecked(() -> deliveryCount(message));
-                            seen.add(attempt);
-                            if (attempt.equals("a1")) {
-                                throw new IllegalArgumentException("Expected by the test");
-                            }
-                        });
+                .setMessageListener(message -> {
+                    String attempt = text(message) + unchecked(() -> deliveryCount(message));
+                    seen.add(attempt);
+                    if (attempt.equals("a1")) {
+                        throw new IllegalArgumentException("Expected by the test");
+                    }
+                });
         assertEquals(List.of("a1", "a2", "b1"), List.of(next(seen), next(seen), next(seen)));
     }
 

@@ -90,12 +90,11 @@ class ConnectionTest extends SpecFixture {
         MessageConsumer observer = connect(factory).createSession().createConsumer(topic);
         MessageProducer producer = session.createProducer(topic);
         MessageConsumer consumer = session.createConsumer(queue);
-        consumer.setMessageListener(
-                message -> {
-                    entered.add(message);
-                    release.join();
-                    runUnchecked(() -> producer.send(message));
-                });
+        consumer.setMessageListener(message -> {
+            entered.add(message);
+            release.join();
+            runUnchecked(() -> producer.send(message));
+        });
         send(queue, "a");
         next(entered);
         Future<?> closing = inBackground(() -> stopOrClose(target, consumer));
@@ -138,18 +137,17 @@ class ConnectionTest extends SpecFixture {
         CompletableFuture<Boolean> outcome = new CompletableFuture<>();
         send(queue, "a", "b");
         MessageConsumer consumer = session.createConsumer(queue);
-        consumer.setMessageListener(
-                message ->
-                        check(
-                                outcome,
-                                () -> {
-                                    assertEachThrows(
-                                            IllegalStateException.class,
-                                            connection::stop,
-                                            connection::close,
-                                            session::close);
-                                    consumer.close();
-                                }));
+        consumer.setMessageListener(message ->
+                check(
+                        outcome,
+                        () -> {
+                            assertEachThrows(
+                                    IllegalStateException.class,
+                                    connection::stop,
+                                    connection::close,
+                                    session::close);
+                            consumer.close();
+                        }));
         outcome.get();
         session.close();
         referenceDiffers("redelivers the message of a listener that closed its consumer");

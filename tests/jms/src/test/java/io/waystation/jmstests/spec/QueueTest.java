@@ -117,12 +117,8 @@ class QueueTest extends SpecFixture {
     void requestorsGetTheirReplies() throws Exception {
         MessageListener responder =
                 request ->
-                        runUnchecked(
-                                () ->
-                                        sendIn(
-                                                session,
-                                                request.getJMSReplyTo(),
-                                                "re " + text(request)));
+                        runUnchecked(() ->
+                                sendIn(session, request.getJMSReplyTo(), "re " + text(request)));
         session.createConsumer(queue).setMessageListener(responder);
         session.createConsumer(topic).setMessageListener(responder);
         Connection client = connect(factory);

@@ -126,10 +126,8 @@ public final class SimulatedGroupStore implements GroupStore {
         checkOpen();
         Tables tables = disk.tables;
         Map<Long, Long> offsets = new HashMap<>(tables.reclaimed.firstOffsets());
-        firstOffsets.forEach(
-                (queue, offset) ->
-                        offsets.merge(
-                                queue, Math.min(offset, queue(queue).nextOffset()), Math::max));
+        firstOffsets.forEach((queue, offset) ->
+                offsets.merge(queue, Math.min(offset, queue(queue).nextOffset()), Math::max));
         long capped = Math.min(position, tables.appliedPosition);
         tables.reclaimed =
                 new Tables.Reclaimed(Math.max(tables.reclaimed.position(), capped), offsets);

@@ -50,13 +50,12 @@ final class SimulatedMessageLog implements MessageLog {
     public void force(Runnable durable) {
         checkOpen();
         long last = disk.appendedFrames;
-        behaviour.force(
-                () -> {
-                    if (!isClosed) {
-                        disk.markDurable(last);
-                        durable.run();
-                    }
-                });
+        behaviour.force(() -> {
+            if (!isClosed) {
+                disk.markDurable(last);
+                durable.run();
+            }
+        });
     }
 
     private StoredFrame stored(LogFrame frame) {

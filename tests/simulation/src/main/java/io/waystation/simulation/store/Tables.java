@@ -107,11 +107,10 @@ final class Tables {
             appliedPosition = record.endPosition();
             lastStoreTimeMs = record.storeTimeMs();
         }
-        changes.visit(
-                (key, value, isNew) -> {
-                    Check.that(!isNew || !state.containsKey(key), "a new key is there");
-                    change(key.clone(), value, undoRecord);
-                });
+        changes.visit((key, value, isNew) -> {
+            Check.that(!isNew || !state.containsKey(key), "a new key is there");
+            change(key.clone(), value, undoRecord);
+        });
     }
 
     private void change(byte[] key, byte @Nullable [] value, UndoRecord undoRecord) {

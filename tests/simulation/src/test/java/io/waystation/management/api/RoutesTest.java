@@ -28,11 +28,8 @@ final class RoutesTest {
             Class<?> type = route.method().getDeclaringClass();
             assertEquals(
                     OptionalBundles.FEATURES.stream()
-                            .filter(
-                                    each ->
-                                            OptionalBundles.feature(each)
-                                                    .endpoints()
-                                                    .contains(type))
+                            .filter(each ->
+                                    OptionalBundles.feature(each).endpoints().contains(type))
                             .findFirst(),
                     OptionalPlugin.serving(route.path()),
                     route.pattern());
@@ -103,12 +100,9 @@ final class RoutesTest {
                     .getSerializationConfig()
                     .introspect(type)
                     .findProperties()
-                    .forEach(
-                            field ->
-                                    assertPlain(
-                                            field.getPrimaryType(),
-                                            place + "." + field.getName(),
-                                            seen));
+                    .forEach(field ->
+                            assertPlain(
+                                    field.getPrimaryType(), place + "." + field.getName(), seen));
         }
     }
 }

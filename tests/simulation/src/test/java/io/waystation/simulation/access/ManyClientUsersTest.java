@@ -168,19 +168,13 @@ final class ManyClientUsersTest {
                     SiteKeys.of(new CertificateIssuer(directory).selfSigned("link", List.of(), 1));
             String nodes = "a@" + primary.linkAddress() + ",b@" + mirror.linkAddress();
             EmbeddedNode follower = mirror.nodes.getFirst();
-            follower.changeSites(
-                    old ->
-                            old.withKeys(keys)
-                                    .with(Map.of("site", "b", "primary", "a", "nodes", nodes)));
+            follower.changeSites(old ->
+                    old.withKeys(keys).with(Map.of("site", "b", "primary", "a", "nodes", nodes)));
             primary.nodes
                     .getFirst()
-                    .changeSites(
-                            old ->
-                                    old.withKeys(keys)
-                                            .with(
-                                                    Map.of(
-                                                            "site", "a", "primary", "a", "nodes",
-                                                            nodes)));
+                    .changeSites(old ->
+                            old.withKeys(keys)
+                                    .with(Map.of("site", "a", "primary", "a", "nodes", nodes)));
             mirror.await("the users", () -> hasAllUsers(follower));
 
             primary.admin().delete("/client-users/" + ROTATED + "/previous-key");

@@ -79,10 +79,8 @@ final class AdministrationGenerator {
         add(
                 Kind.EDIT,
                 node,
-                values(
-                        rule ->
-                                rule.command() == Command.SETTINGS_SET
-                                        && rule.reach() == Owner.DATA));
+                values(rule ->
+                        rule.command() == Command.SETTINGS_SET && rule.reach() == Owner.DATA));
         makeMaster(pick(nodes));
     }
 

@@ -94,10 +94,9 @@ final class AdministrationRun implements AutoCloseable {
 
     private static Map<Rule.Command, Map<String, String>> byCommand(Map<String, String> values) {
         Map<Rule.Command, Map<String, String>> changes = new EnumMap<>(Rule.Command.class);
-        values.forEach(
-                (key, value) ->
-                        changes.computeIfAbsent(Rule.of(key).command(), _ -> new TreeMap<>())
-                                .put(key, value));
+        values.forEach((key, value) ->
+                changes.computeIfAbsent(Rule.of(key).command(), _ -> new TreeMap<>())
+                        .put(key, value));
         return changes;
     }
 
@@ -150,7 +149,7 @@ final class AdministrationRun implements AutoCloseable {
     private void pairAgain() throws Exception {
         administrator.pair();
         check();
-        NodeApi unused = administrator.api(administrator.primary()).asAdministrator();
+        NodeApi _ = administrator.api(administrator.primary()).asAdministrator();
     }
 
     private void loseSite() throws Exception {

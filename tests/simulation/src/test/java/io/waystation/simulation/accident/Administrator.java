@@ -88,14 +88,12 @@ final class Administrator {
     /** Creates a site's administrator and enforces TLS. Returns the certificate of its CA. */
     private String secure(String site) throws IOException {
         EmbeddedNode first = deployment.node(site + 1);
-        Deadline.eventually(
-                () -> {
-                    assertStable(site);
-                    assertEquals(
-                            Set.of(FeatureLevel.LATEST.toString()),
-                            Set.copyOf(
-                                    first.api().get("/cluster").findValuesAsText("featureLevel")));
-                });
+        Deadline.eventually(() -> {
+            assertStable(site);
+            assertEquals(
+                    Set.of(FeatureLevel.LATEST.toString()),
+                    Set.copyOf(first.api().get("/cluster").findValuesAsText("featureLevel")));
+        });
         NodeApi session =
                 first.api().setUp(Files.readString(first.data().resolve("setup-code")).strip());
         tokens.put(
@@ -105,11 +103,10 @@ final class Administrator {
                         .asText());
         for (String mode : List.of("permissive", "enforcing")) {
             session.put("/tls/mode", Map.of("mode", mode));
-            Deadline.eventually(
-                    () ->
-                            assertEquals(
-                                    Collections.nCopies(layout.nodes(site).size(), mode),
-                                    session.get("/tls").path("nodes").findValuesAsText("mode")));
+            Deadline.eventually(() ->
+                    assertEquals(
+                            Collections.nCopies(layout.nodes(site).size(), mode),
+                            session.get("/tls").path("nodes").findValuesAsText("mode")));
         }
         return session.get("/tls").path("trustPem").asText();
     }
@@ -133,15 +130,13 @@ final class Administrator {
 
     /** Waits until each running replica is in sync, and a running mirror has every message. */
     void awaitStable() {
-        Deadline.eventually(
-                () -> {
-                    // A standalone mirror reports the group of the primary site.
-                    (layout.isStandalone() ? List.of(primary) : layout.sites())
-                            .forEach(this::assertStable);
-                    if (isPaired && !deployment.running(Layout.otherSite(primary)).isEmpty()) {
-                        productionNodes().forEach(this::assertMirroring);
-                    }
-                });
+        Deadline.eventually(() -> {
+            // A standalone mirror reports the group of the primary site.
+            (layout.isStandalone() ? List.of(primary) : layout.sites()).forEach(this::assertStable);
+            if (isPaired && !deployment.running(Layout.otherSite(primary)).isEmpty()) {
+                productionNodes().forEach(this::assertMirroring);
+            }
+        });
     }
 
     private void assertStable(String site) {
@@ -153,12 +148,11 @@ final class Administrator {
                     group.path("replicas")
                             .valueStream()
                             .filter(replica -> ids.contains(replica.path("node").asText()))
-                            .allMatch(
-                                    replica ->
-                                            replica.path("inSync").asBoolean()
-                                                    && replica.path("state")
-                                                            .asText()
-                                                            .matches("MASTER|SLAVE"));
+                            .allMatch(replica ->
+                                    replica.path("inSync").asBoolean()
+                                            && replica.path("state")
+                                                    .asText()
+                                                    .matches("MASTER|SLAVE"));
             assertTrue(
                     isInSync && ids.contains(group.path("master").asText()),
                     () -> node + " sees " + group);
@@ -180,14 +174,13 @@ final class Administrator {
 
     /** Runs a command once its preview has no obstacle. */
     JsonNode perform(String site, String path, Map<String, String> arguments) {
-        Deadline.eventually(
-                () -> {
-                    JsonNode preview = api(site).get(path, arguments);
-                    assertTrue(
-                            preview.path("obstacle").asText().isEmpty()
-                                    && preview.path("obstacles").isEmpty(),
-                            () -> path + ": " + preview);
-                });
+        Deadline.eventually(() -> {
+            JsonNode preview = api(site).get(path, arguments);
+            assertTrue(
+                    preview.path("obstacle").asText().isEmpty()
+                            && preview.path("obstacles").isEmpty(),
+                    () -> path + ": " + preview);
+        });
         return api(site).post(path, arguments);
     }
 
@@ -244,22 +237,18 @@ final class Administrator {
                                 Map.of("site", primary, "mirror", mirror, "mode", "sync"));
         api(mirror).post("/dr/join", Map.of("token", pairing.path("token")));
         tokens.put(mirror, tokens.get(primary));
-        Deadline.eventually(
-                () -> {
-                    JsonNode progress = api(mirror).get("/dr/progress");
-                    assertTrue(progress.path("complete").asBoolean(), progress::toString);
-                });
+        Deadline.eventually(() -> {
+            JsonNode progress = api(mirror).get("/dr/progress");
+            assertTrue(progress.path("complete").asBoolean(), progress::toString);
+        });
         isPaired = true;
     }
 
     void unpair() {
         perform(primary, "/dr/unpair", Map.of());
         for (String node : productionNodes()) {
-            Deadline.eventually(
-                    () ->
-                            assertEquals(
-                                    "UNPAIRED",
-                                    api(node).get("/dr/settings").path("state").asText()));
+            Deadline.eventually(() ->
+                    assertEquals("UNPAIRED", api(node).get("/dr/settings").path("state").asText()));
         }
         isPaired = false;
     }

@@ -78,12 +78,9 @@ final class ChosenRules {
                 inForce(api, deployment.node(node).id().value(), deployment.layout);
         for (String place : List.of(EVERYWHERE, Layout.siteOf(node), node)) {
             at(place)
-                    .forEach(
-                            (key, value) ->
-                                    assertEquals(
-                                            value,
-                                            inForce.getOrDefault(key, ""),
-                                            key + " on " + node));
+                    .forEach((key, value) ->
+                            assertEquals(
+                                    value, inForce.getOrDefault(key, ""), key + " on " + node));
         }
         assertEquals(
                 clientUsers,

@@ -117,7 +117,7 @@ final class Deployment extends EmbeddedNodes {
         Map<String, String> settings = settings(name, false);
         settings.put("node.roles", "nameserver");
         create(name, settings);
-        Optional<String> unused = start(name, Duration.ZERO);
+        Optional<String> _ = start(name, Duration.ZERO);
         return route(ANY_SITE, name);
     }
 
@@ -272,23 +272,20 @@ final class Deployment extends EmbeddedNodes {
         names.forEach(name -> node(name).isolate());
         Set<String> ends = new HashSet<>(names);
         layout.sites().stream().filter(site -> running(site).isEmpty()).forEach(ends::add);
-        relays.forEach(
-                (link, relay) -> {
-                    if (ends.contains(link.from) || ends.contains(link.to)) {
-                        block(relay);
-                    }
-                });
+        relays.forEach((link, relay) -> {
+            if (ends.contains(link.from) || ends.contains(link.to)) {
+                block(relay);
+            }
+        });
         for (String name : names) {
             node(name).kill();
         }
-        relays.forEach(
-                (link, relay) -> {
-                    if ((ends.contains(link.from) || ends.contains(link.to))
-                            && !isPartitioned(link)) {
-                        relay.reset();
-                        relay.release();
-                    }
-                });
+        relays.forEach((link, relay) -> {
+            if ((ends.contains(link.from) || ends.contains(link.to)) && !isPartitioned(link)) {
+                relay.reset();
+                relay.release();
+            }
+        });
     }
 
     /**
@@ -301,12 +298,11 @@ final class Deployment extends EmbeddedNodes {
             return;
         }
         partitionedSites.addAll(List.of(new Link(first, second), new Link(second, first)));
-        relays.forEach(
-                (link, relay) -> {
-                    if (isPartitioned(link)) {
-                        block(relay);
-                    }
-                });
+        relays.forEach((link, relay) -> {
+            if (isPartitioned(link)) {
+                block(relay);
+            }
+        });
     }
 
     private boolean isPartitioned(Link link) {

@@ -100,12 +100,11 @@ final class DiskAccidentsTest {
                     });
         }
         NodeApi api = cluster.node(successor).api();
-        Deadline.eventually(
-                () ->
-                        assertTrue(
-                                api.get("/broker-groups/" + GROUP + "/history")
-                                        .findValuesAsText("reason")
-                                        .contains("SLOW_DISK")));
+        Deadline.eventually(() ->
+                assertTrue(
+                        api.get("/broker-groups/" + GROUP + "/history")
+                                .findValuesAsText("reason")
+                                .contains("SLOW_DISK")));
     }
 
     @Test

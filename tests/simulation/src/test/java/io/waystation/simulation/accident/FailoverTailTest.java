@@ -245,10 +245,8 @@ final class FailoverTailTest {
             for (String node : survivors) {
                 assertEquals(Optional.empty(), cluster.start(node, Duration.ZERO));
             }
-            await(
-                    () ->
-                            isAcknowledged(cluster, first)
-                                    || isAcknowledged(cluster, survivors.getLast()));
+            await(() ->
+                    isAcknowledged(cluster, first) || isAcknowledged(cluster, survivors.getLast()));
 
             assertEquals("[]", cluster.node(first).api().get("/quarantine").toString());
             try (RawClient client = new RawClient(cluster.brokerAddress(first), TIMEOUT_MS)) {
@@ -281,14 +279,13 @@ final class FailoverTailTest {
     }
 
     private static void awaitInSync(Deployment cluster) throws Exception {
-        await(
-                () -> {
-                    try {
-                        return group(cluster).path("inSync").size() == NODES.size();
-                    } catch (NodeApi.Refused noLeader) {
-                        return false;
-                    }
-                });
+        await(() -> {
+            try {
+                return group(cluster).path("inSync").size() == NODES.size();
+            } catch (NodeApi.Refused noLeader) {
+                return false;
+            }
+        });
     }
 
     private static JsonNode group(Deployment cluster) {

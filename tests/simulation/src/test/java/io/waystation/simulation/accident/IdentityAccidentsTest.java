@@ -72,13 +72,12 @@ final class IdentityAccidentsTest {
             await(() -> isAcknowledged(Message.of(TOPIC, "soon").withDelayLevel(1)));
             await(() -> read().contains("soon"));
             assertEquals(Set.of("first", "soon"), read());
-            await(
-                    () ->
-                            cluster.node("n1")
-                                    .api()
-                                    .get("/cluster/check")
-                                    .toString()
-                                    .contains("CLOCK_SKEW"));
+            await(() ->
+                    cluster.node("n1")
+                            .api()
+                            .get("/cluster/check")
+                            .toString()
+                            .contains("CLOCK_SKEW"));
         }
     }
 

@@ -30,14 +30,13 @@ record Invariants(Deployment deployment, MessageLedger ledger, Transcript transc
         long startNs = System.nanoTime();
         boolean isComplete =
                 Deadline.after(Deadline.LIMIT)
-                        .await(
-                                () -> {
-                                    read(startNs).ifPresent(missing::andNot);
-                                    if (!missing.isEmpty()) {
-                                        missing.andNot(quarantined());
-                                    }
-                                    return missing.isEmpty();
-                                });
+                        .await(() -> {
+                            read(startNs).ifPresent(missing::andNot);
+                            if (!missing.isEmpty()) {
+                                missing.andNot(quarantined());
+                            }
+                            return missing.isEmpty();
+                        });
         if (!isComplete) {
             fail(
                     "%d of %d acknowledged messages are neither readable nor in quarantine: %s"
@@ -53,11 +52,10 @@ record Invariants(Deployment deployment, MessageLedger ledger, Transcript transc
         BitSet found = new BitSet();
         long startNs = System.nanoTime();
         if (!Deadline.after(Deadline.LIMIT)
-                .await(
-                        () -> {
-                            read(startNs).ifPresent(found::or);
-                            return !found.isEmpty();
-                        })) {
+                .await(() -> {
+                    read(startNs).ifPresent(found::or);
+                    return !found.isEmpty();
+                })) {
             fail("The master serves no message");
         }
         return found;
@@ -68,11 +66,10 @@ record Invariants(Deployment deployment, MessageLedger ledger, Transcript transc
         for (String node : deployment.layout.nodes(site)) {
             BitSet missing = (BitSet) expected.clone();
             if (!Deadline.after(Deadline.LIMIT)
-                    .await(
-                            () -> {
-                                read(node).ifPresent(missing::andNot);
-                                return missing.isEmpty();
-                            })) {
+                    .await(() -> {
+                        read(node).ifPresent(missing::andNot);
+                        return missing.isEmpty();
+                    })) {
                 fail(node + " lacks messages that the master has: " + missing);
             }
         }
@@ -147,11 +144,9 @@ record Invariants(Deployment deployment, MessageLedger ledger, Transcript transc
         List<String> running = deployment.running(deployment.layout.brokers());
         if (!running.isEmpty()
                 && !Deadline.after(Deadline.LIMIT)
-                        .await(
-                                () ->
-                                        read(startNs).isPresent()
-                                                || running.stream()
-                                                        .allMatch(this::reportsOutage))) {
+                        .await(() ->
+                                read(startNs).isPresent()
+                                        || running.stream().allMatch(this::reportsOutage))) {
             fail(
                     "The group is unavailable, but no alarm is raised or the check passes on "
                             + running.stream().filter(node -> !reportsOutage(node)).toList());

@@ -126,18 +126,16 @@ final class LosslessFailovers {
         long sinceNs = System.nanoTime();
         boolean isRead =
                 Deadline.after(Deadline.LIMIT)
-                        .await(
-                                () ->
-                                        ledger.since(sinceNs).reversed().stream()
-                                                .filter(each -> each.site().equals(site))
-                                                .findFirst()
-                                                .flatMap(each -> invariants.read(each.node()))
-                                                .map(
-                                                        read -> {
-                                                            found.or(read);
-                                                            return true;
-                                                        })
-                                                .orElse(false));
+                        .await(() ->
+                                ledger.since(sinceNs).reversed().stream()
+                                        .filter(each -> each.site().equals(site))
+                                        .findFirst()
+                                        .flatMap(each -> invariants.read(each.node()))
+                                        .map(read -> {
+                                            found.or(read);
+                                            return true;
+                                        })
+                                        .orElse(false));
         if (!isRead) {
             fail("The primary site " + site + " has stopped serving clients");
         }

@@ -70,12 +70,11 @@ final class MessageLedger {
     static BitSet messagesOn(DiskImage disk) {
         BitSet found = new BitSet();
         disk.files()
-                .forEach(
-                        (name, content) -> {
-                            if (!name.contains("incoming")) {
-                                found.or(messagesIn(content));
-                            }
-                        });
+                .forEach((name, content) -> {
+                    if (!name.contains("incoming")) {
+                        found.or(messagesIn(content));
+                    }
+                });
         return found;
     }
 

@@ -78,15 +78,14 @@ final class NodeMaintenance {
     void decommission(String node) throws Exception {
         String peer = peersOf(node).getFirst();
         administrator.perform(peer, pathOf(node) + "/decommission", Map.of());
-        Deadline.eventually(
-                () ->
-                        assertFalse(
-                                administrator
-                                        .api(peer)
-                                        .get("/nodes")
-                                        .findValuesAsText("id")
-                                        .contains(administrator.id(node)),
-                                node + " is still listed"));
+        Deadline.eventually(() ->
+                assertFalse(
+                        administrator
+                                .api(peer)
+                                .get("/nodes")
+                                .findValuesAsText("id")
+                                .contains(administrator.id(node)),
+                        node + " is still listed"));
         deployment.remove(node);
     }
 

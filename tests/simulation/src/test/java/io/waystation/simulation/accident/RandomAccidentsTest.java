@@ -76,17 +76,14 @@ class RandomAccidentsTest {
         ExecutorService threads = Executors.newFixedThreadPool(THREADS);
         List<DynamicTest> tests =
                 scenarios.entrySet().stream()
-                        .map(
-                                each -> {
-                                    Future<?> result =
-                                            threads.submit(
-                                                    () -> {
-                                                        runner.run(each.getKey(), each.getValue());
-                                                        return null;
-                                                    });
-                                    return DynamicTest.dynamicTest(
-                                            each.getKey(), () -> join(result));
-                                })
+                        .map(each -> {
+                            Future<?> result =
+                                    threads.submit(() -> {
+                                        runner.run(each.getKey(), each.getValue());
+                                        return null;
+                                    });
+                            return DynamicTest.dynamicTest(each.getKey(), () -> join(result));
+                        })
                         .toList();
         return tests.stream().onClose(threads::close);
     }

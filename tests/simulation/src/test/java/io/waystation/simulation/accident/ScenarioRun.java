@@ -81,8 +81,7 @@ final class ScenarioRun implements AutoCloseable {
             case SNAPSHOT -> disks.snapshot(subject);
             case BACK_UP -> backUp(subject);
             case START -> {
-                Optional<String> unused =
-                        deployment.start(subject, Duration.ofMillis(step.number(1)));
+                Optional<String> _ = deployment.start(subject, Duration.ofMillis(step.number(1)));
             }
             case STOP -> deployment.node(subject).stop();
             case KILL -> deployment.kill(List.of(subject));

@@ -122,7 +122,7 @@ final class SimulatedOperator {
 
     private boolean command(String site, String path, Map<String, String> body) {
         try {
-            JsonNode unused = deployment.api(site).post(path, body);
+            JsonNode _ = deployment.api(site).post(path, body);
             transcript.note("operator at " + site + ": " + path + " " + body);
             return true;
         } catch (NodeApi.Refused e) {
@@ -177,7 +177,7 @@ final class SimulatedOperator {
     private void restore(String node, DiskAccidents disks) throws Throwable {
         transcript.note("operator at " + node + ": backup restore");
         disks.restore(Layout.siteOf(node), firstBackup);
-        Optional<String> unused = deployment.start(node, Duration.ZERO);
+        Optional<String> _ = deployment.start(node, Duration.ZERO);
     }
 
     private void recoverCluster(String site) throws Exception {
@@ -254,7 +254,7 @@ final class SimulatedOperator {
             return false;
         }
         transcript.note("operator at " + node + ": " + String.join(" ", command));
-        Optional<String> unused = deployment.start(node, Duration.ZERO);
+        Optional<String> _ = deployment.start(node, Duration.ZERO);
         return true;
     }
 

@@ -77,7 +77,7 @@ final class SiteOperator {
         Map<String, String> body = Map.of(option, site, "group", group);
         ledger.siteCommand();
         try {
-            JsonNode unused = deployment.api(site).post("/dr/" + command, body);
+            JsonNode _ = deployment.api(site).post("/dr/" + command, body);
             transcript.note("operator at " + site + ": /dr/" + command + " " + body);
             return true;
         } catch (NodeApi.Refused e) {

@@ -276,10 +276,8 @@ class LayersTest {
                 List.of(),
                 management.getClassesInPackageTree().stream()
                         .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
-                        .filter(
-                                use ->
-                                        domainOf(use.getTargetClass())
-                                                > domainOf(use.getOriginClass()))
+                        .filter(use ->
+                                domainOf(use.getTargetClass()) > domainOf(use.getOriginClass()))
                         .map(Dependency::getDescription)
                         .toList());
     }
@@ -401,10 +399,8 @@ class LayersTest {
         assertEquals(
                 List.of(),
                 all.getPackage("io.waystation.management").getSubpackagesInTree().stream()
-                        .filter(
-                                each ->
-                                        used.contains(each.getName())
-                                                != each.isAnnotatedWith(EXPORT))
+                        .filter(each ->
+                                used.contains(each.getName()) != each.isAnnotatedWith(EXPORT))
                         .map(JavaPackage::getName)
                         .toList());
     }

@@ -149,10 +149,8 @@ final class ClusterBackupsTest {
             assertRefused("in progress", () -> admin.post(PATH, Map.of()));
             NAMES.stream()
                     .skip(1)
-                    .forEach(
-                            other ->
-                                    nodes.network()
-                                            .cut(nodes.node(lost).id(), nodes.node(other).id()));
+                    .forEach(other ->
+                            nodes.network().cut(nodes.node(lost).id(), nodes.node(other).id()));
             JsonNode takeover = awaitRun(3);
             assertEquals("DONE", takeover.path("state").asText(), takeover::toString);
             assertEquals(nodes.id("n2"), takeover.path("coordinator").asText());

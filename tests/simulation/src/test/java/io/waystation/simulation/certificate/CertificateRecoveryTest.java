@@ -49,7 +49,7 @@ final class CertificateRecoveryTest {
         try (SiteNodes nodes = new SiteNodes(directory)) {
             nodes.startStandalone("a1", "b1");
             nodes.pair(Map.of());
-            Path unused = enableTls(nodes.administrator("a1"));
+            Path _ = enableTls(nodes.administrator("a1"));
             Path trust = enableTls(nodes.api("b1").asAdministrator());
             require(nodes.administrator("a1"));
             NodeApi mirror = nodes.api("b1").asAdministrator();

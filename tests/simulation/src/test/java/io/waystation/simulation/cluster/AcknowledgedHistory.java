@@ -41,11 +41,10 @@ final class AcknowledgedHistory {
     }
 
     void add(Map<Long, String> acknowledged) {
-        acknowledged.forEach(
-                (offset, body) ->
-                        assertNull(
-                                required.put(offset, body),
-                                "offset " + offset + " was acknowledged twice"));
+        acknowledged.forEach((offset, body) ->
+                assertNull(
+                        required.put(offset, body),
+                        "offset " + offset + " was acknowledged twice"));
     }
 
     void add(BackgroundProducer finished) {
@@ -86,12 +85,8 @@ final class AcknowledgedHistory {
             brokers.await("the last acknowledged message on " + node, () -> hasCaughtUp(node));
             try (RawClient client = new RawClient(brokers.broker(node).endpoint())) {
                 Map<Long, String> stored = client.read(TOPIC, 0).headMap(required.lastKey(), true);
-                required.forEach(
-                        (offset, body) ->
-                                assertEquals(
-                                        body,
-                                        stored.get(offset),
-                                        "offset " + offset + " on " + node));
+                required.forEach((offset, body) ->
+                        assertEquals(body, stored.get(offset), "offset " + offset + " on " + node));
                 versions.add(stored);
                 stored.values().forEach(atRisk::remove);
             }

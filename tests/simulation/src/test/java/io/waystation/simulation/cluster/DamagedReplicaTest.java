@@ -118,7 +118,7 @@ class DamagedReplicaTest {
         // Run the scrubber (the background integrity check), which finds the corruption if startup
         // has not already found it.
         ScrubTarget target = brokers.broker(N3).maintenance().scrubTarget();
-        try (Scrubber unused =
+        try (Scrubber _ =
                 new Scrubber(
                         new Scrubber.Options(1, 16 << 20, 10),
                         () -> List.of(target),
@@ -440,10 +440,9 @@ class DamagedReplicaTest {
     private boolean reportsDamage(NodeId reporter, NodeId subject) throws Exception {
         try (RawClient client = new RawClient(brokers.broker(reporter).endpoint())) {
             return client.alarms().stream()
-                    .anyMatch(
-                            alarm ->
-                                    alarm.kind().equals(ScrubTarget.ALARM)
-                                            && alarm.subject().equals(subject.value()));
+                    .anyMatch(alarm ->
+                            alarm.kind().equals(ScrubTarget.ALARM)
+                                    && alarm.subject().equals(subject.value()));
         }
     }
 

@@ -128,9 +128,8 @@ class DivergedReplicaTest {
     }
 
     private void assertRebuilt(Map<NodeId, Broker> before) throws Exception {
-        before.forEach(
-                (node, old) ->
-                        brokers.await("the rebuild of " + node, () -> brokers.broker(node) != old));
+        before.forEach((node, old) ->
+                brokers.await("the rebuild of " + node, () -> brokers.broker(node) != old));
         send(1);
         brokers.awaitEqual();
         for (NodeId node : brokers.reachableNodes()) {

@@ -177,11 +177,10 @@ class HeldRecordsTest {
         sites.a
                 .replicas()
                 .map(SiteGroup::authority)
-                .forEach(
-                        authority -> {
-                            authority.observeFeatureLevel(3);
-                            authority.observe(0, "", "");
-                        });
+                .forEach(authority -> {
+                    authority.observeFeatureLevel(3);
+                    authority.observe(0, "", "");
+                });
     }
 
     /** Copies the primary's committed records to the mirror and confirms them. */

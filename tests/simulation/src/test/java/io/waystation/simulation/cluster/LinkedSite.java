@@ -114,16 +114,15 @@ final class LinkedSite implements AutoCloseable {
      * @param key as in {@code waystation dr set}, without {@code dr.}
      */
     void configure(String key, Object value) {
-        configure(
-                old -> {
-                    if (value instanceof String text) {
-                        return old.with(key, text);
-                    }
-                    Map<String, String> settings = new TreeMap<>(old.settings());
-                    settings.put("dr." + key, value.toString());
-                    return new SiteConfiguration(
-                            old.revision(), settings, old.keys(), old.pairingId(), old.progress());
-                });
+        configure(old -> {
+            if (value instanceof String text) {
+                return old.with(key, text);
+            }
+            Map<String, String> settings = new TreeMap<>(old.settings());
+            settings.put("dr." + key, value.toString());
+            return new SiteConfiguration(
+                    old.revision(), settings, old.keys(), old.pairingId(), old.progress());
+        });
     }
 
     /** Changes the configuration, and waits until the running links and brokers have applied it. */
@@ -325,12 +324,11 @@ final class LinkedSite implements AutoCloseable {
                 "a master at " + name,
                 () ->
                         groups.keySet().stream()
-                                .filter(
-                                        node ->
-                                                replica(node)
-                                                        .status()
-                                                        .filter(SiteStatus::isMaster)
-                                                        .isPresent())
+                                .filter(node ->
+                                        replica(node)
+                                                .status()
+                                                .filter(SiteStatus::isMaster)
+                                                .isPresent())
                                 .findFirst());
     }
 

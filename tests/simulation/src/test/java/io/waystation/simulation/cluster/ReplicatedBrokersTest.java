@@ -304,15 +304,14 @@ class ReplicatedBrokersTest {
         String status = replication(brokers, master);
         return status.contains("\"inSyncSlaveNums\":2")
                 && ThreeBrokers.NODES.stream()
-                        .allMatch(
-                                node -> {
-                                    String slave =
-                                            "\""
-                                                    + brokers.broker(node).endpoint()
-                                                    + "\",\"slaveAckOffset\":"
-                                                    + end;
-                                    return status.contains(slave) != node.equals(master);
-                                });
+                        .allMatch(node -> {
+                            String slave =
+                                    "\""
+                                            + brokers.broker(node).endpoint()
+                                            + "\",\"slaveAckOffset\":"
+                                            + end;
+                            return status.contains(slave) != node.equals(master);
+                        });
     }
 
     private static boolean showsMaster(ThreeBrokers brokers, NodeId master) throws Exception {

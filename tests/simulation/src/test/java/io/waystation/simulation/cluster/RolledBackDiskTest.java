@@ -228,10 +228,9 @@ class RolledBackDiskTest {
     private boolean hasAlarmAboutN3(NodeId node) throws Exception {
         try (RawClient client = new RawClient(brokers.broker(node).endpoint())) {
             return client.alarms().stream()
-                    .anyMatch(
-                            alarm ->
-                                    alarm.kind().equals(RecoveryAlarms.ELECTED_WITHOUT)
-                                            && alarm.subject().equals(N3.value()));
+                    .anyMatch(alarm ->
+                            alarm.kind().equals(RecoveryAlarms.ELECTED_WITHOUT)
+                                    && alarm.subject().equals(N3.value()));
         }
     }
 

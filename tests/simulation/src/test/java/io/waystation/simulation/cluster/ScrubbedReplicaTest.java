@@ -102,7 +102,7 @@ class ScrubbedReplicaTest {
                                 && overwrite(
                                         brokers.segments(node).getFirst().resolve("data.mdb")));
         Broker broker = brokers.broker(node);
-        try (Scrubber unused =
+        try (Scrubber _ =
                 new Scrubber(
                         new Scrubber.Options(1, 16 << 20, 10),
                         () -> List.of(broker.maintenance().scrubTarget()),

@@ -94,8 +94,7 @@ final class SingleVoterController implements AutoCloseable {
         name = group;
         desiredMembers = members;
         apply(new GroupCommand.Configure(group, members));
-        var unused =
-                thread.scheduleWithFixedDelay(this::runLeaderStep, 0, 20, TimeUnit.MILLISECONDS);
+        var _ = thread.scheduleWithFixedDelay(this::runLeaderStep, 0, 20, TimeUnit.MILLISECONDS);
     }
 
     private void runLeaderStep() {
@@ -108,12 +107,11 @@ final class SingleVoterController implements AutoCloseable {
         if (!members.isEmpty()) {
             apply(new GroupCommand.Configure(name, members));
         }
-        selfElected.forEach(
-                (node, replica) -> {
-                    if (!partitioned.contains(node)) {
-                        replica.want(desiredState());
-                    }
-                });
+        selfElected.forEach((node, replica) -> {
+            if (!partitioned.contains(node)) {
+                replica.want(desiredState());
+            }
+        });
     }
 
     private GroupWish desiredState() {
@@ -195,13 +193,12 @@ final class SingleVoterController implements AutoCloseable {
      * key.
      */
     void put(String key, String value) {
-        thread.execute(
-                () -> {
-                    long revision = state.configuration().revision();
-                    Map<String, String> values = new HashMap<>(state.configuration().values());
-                    values.compute(key, (same, old) -> value.isEmpty() ? null : value);
-                    apply(new ReplaceConfiguration(revision, "operator", 0, revision, 0, values));
-                });
+        thread.execute(() -> {
+            long revision = state.configuration().revision();
+            Map<String, String> values = new HashMap<>(state.configuration().values());
+            values.compute(key, (same, old) -> value.isEmpty() ? null : value);
+            apply(new ReplaceConfiguration(revision, "operator", 0, revision, 0, values));
+        });
     }
 
     /**
@@ -263,7 +260,7 @@ final class SingleVoterController implements AutoCloseable {
      * nothing if the node is not a master.
      */
     void expireLease(NodeId node, long afterMs) {
-        var unused =
+        var _ =
                 thread.schedule(
                         () -> {
                             boolean isMaster =
@@ -281,10 +278,9 @@ final class SingleVoterController implements AutoCloseable {
      * of the master.
      */
     void expireOrphanedLease() {
-        thread.execute(
-                () ->
-                        leaseClockOffsetNs.addAndGet(
-                                group().master() == null ? TIMES.leaseNs() + TIMES.marginNs() : 0));
+        thread.execute(() ->
+                leaseClockOffsetNs.addAndGet(
+                        group().master() == null ? TIMES.leaseNs() + TIMES.marginNs() : 0));
     }
 
     private long leaseClockNs() {
@@ -323,7 +319,7 @@ final class SingleVoterController implements AutoCloseable {
     }
 
     private void extendLimit(ControllerCommand extension) {
-        var unused = thread.schedule(() -> apply(extension), limitDelayMs, TimeUnit.MILLISECONDS);
+        var _ = thread.schedule(() -> apply(extension), limitDelayMs, TimeUnit.MILLISECONDS);
     }
 
     /** Makes the controller slow to raise the master's position limit. */
@@ -334,12 +330,11 @@ final class SingleVoterController implements AutoCloseable {
     private ElectionPlanner.Step next(
             GroupRecord group, Set<NodeId> expired, Set<NodeId> agreed, long now) {
         Map<NodeId, Long> unverified = new HashMap<>();
-        sessions.forEach(
-                (node, session) -> {
-                    if (!session.isVerified) {
-                        unverified.put(node, session.openedNs);
-                    }
-                });
+        sessions.forEach((node, session) -> {
+            if (!session.isVerified) {
+                unverified.put(node, session.openedNs);
+            }
+        });
         Map<NodeId, LogEnd> ends = reachableLogEnds(now);
         unverified.keySet().retainAll(ends.keySet());
         return recovery.next(
@@ -352,12 +347,10 @@ final class SingleVoterController implements AutoCloseable {
 
     /** Sets {@code controller.recoveryWaitMs}. */
     void recoveryWaitMs(long waitMs) {
-        thread.execute(
-                () ->
-                        recovery =
-                                new RecoveryWait(
-                                        TimeUnit.MILLISECONDS.toNanos(waitMs),
-                                        System::currentTimeMillis));
+        thread.execute(() ->
+                recovery =
+                        new RecoveryWait(
+                                TimeUnit.MILLISECONDS.toNanos(waitMs), System::currentTimeMillis));
     }
 
     /**
@@ -374,12 +367,11 @@ final class SingleVoterController implements AutoCloseable {
 
     private Map<NodeId, LogEnd> reachableLogEnds(long now) {
         Map<NodeId, LogEnd> ends = new HashMap<>();
-        sessions.forEach(
-                (node, session) -> {
-                    if (!session.hasLeft && now - session.lastHeartbeatNs < REACHABLE_NS) {
-                        ends.put(node, session.logEnd.get());
-                    }
-                });
+        sessions.forEach((node, session) -> {
+            if (!session.hasLeft && now - session.lastHeartbeatNs < REACHABLE_NS) {
+                ends.put(node, session.logEnd.get());
+            }
+        });
         return ends;
     }
 
@@ -417,7 +409,7 @@ final class SingleVoterController implements AutoCloseable {
         public synchronized void join(LogEnd end, Consumer<GroupDecision> decisions) {
             report = new ReplicaReport(identity, end);
             listener = decisions;
-            var unused =
+            var _ =
                     thread.scheduleWithFixedDelay(
                             this::heartbeat,
                             0,
@@ -433,16 +425,15 @@ final class SingleVoterController implements AutoCloseable {
         @Override
         public void yieldTo(GroupDecision expected, NodeId candidate, LogEnd common) {
             resignedVersion = expected.version();
-            thread.execute(
-                    () ->
-                            handOver =
-                                    new GroupCommand.HandOver(
-                                            group,
-                                            node,
-                                            expected.term(),
-                                            expected.version(),
-                                            candidate,
-                                            common));
+            thread.execute(() ->
+                    handOver =
+                            new GroupCommand.HandOver(
+                                    group,
+                                    node,
+                                    expected.term(),
+                                    expected.version(),
+                                    candidate,
+                                    common));
         }
 
         @Override
@@ -452,32 +443,26 @@ final class SingleVoterController implements AutoCloseable {
 
         @Override
         public void alterInSync(GroupDecision expected, Set<NodeId> inSync) {
-            thread.execute(
-                    () -> {
-                        if (!hasLeft && !partitioned.contains(node)) {
-                            apply(
-                                    new GroupCommand.AlterInSync(
-                                            group,
-                                            node,
-                                            expected.term(),
-                                            expected.version(),
-                                            inSync));
-                        }
-                    });
+            thread.execute(() -> {
+                if (!hasLeft && !partitioned.contains(node)) {
+                    apply(
+                            new GroupCommand.AlterInSync(
+                                    group, node, expected.term(), expected.version(), inSync));
+                }
+            });
         }
 
         @Override
         public void changeStrategy(NextEra next) {
             long seen = version;
-            thread.execute(
-                    () -> {
-                        if (!hasLeft && !partitioned.contains(node)) {
-                            strategyChangeRequesters.add(node);
-                            if (!isHoldingChanges) {
-                                apply(new GroupCommand.ChangeStrategy(group, node, seen, next));
-                            }
-                        }
-                    });
+            thread.execute(() -> {
+                if (!hasLeft && !partitioned.contains(node)) {
+                    strategyChangeRequesters.add(node);
+                    if (!isHoldingChanges) {
+                        apply(new GroupCommand.ChangeStrategy(group, node, seen, next));
+                    }
+                }
+            });
         }
 
         @Override

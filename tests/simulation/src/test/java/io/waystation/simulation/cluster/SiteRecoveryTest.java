@@ -125,11 +125,9 @@ class SiteRecoveryTest {
             assertTakesOver(sites, expected);
             sites.b
                     .replicas()
-                    .forEach(
-                            replica ->
-                                    assertEquals(
-                                            MirrorSeed.Phase.INSTALLED,
-                                            replica.seed().progress().phase()));
+                    .forEach(replica ->
+                            assertEquals(
+                                    MirrorSeed.Phase.INSTALLED, replica.seed().progress().phase()));
         }
     }
 

@@ -76,7 +76,7 @@ class SiteRestoreTest {
             sites.cutConnections("a", "b");
             sites.heal();
 
-            DisasterRecovery.LinkState unused = sites.a.state();
+            DisasterRecovery.LinkState _ = sites.a.state();
 
             assertEquals(
                     List.of(),

@@ -310,10 +310,9 @@ class SiteTakeoverTest {
     private static boolean hasSplitBrainAlarm(SiteGroup replica) throws Exception {
         try (RawClient client = new RawClient(replica.status().orElseThrow().address())) {
             return client.alarms().stream()
-                    .anyMatch(
-                            alarm ->
-                                    alarm.kind().equals("DR_SPLIT_BRAIN")
-                                            && alarm.message().contains("dr reseed"));
+                    .anyMatch(alarm ->
+                            alarm.kind().equals("DR_SPLIT_BRAIN")
+                                    && alarm.message().contains("dr reseed"));
         }
     }
 

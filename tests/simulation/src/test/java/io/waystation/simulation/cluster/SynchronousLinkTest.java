@@ -276,13 +276,10 @@ class SynchronousLinkTest {
                             "the end of the refusal",
                             () ->
                                     Optional.of(sites.b.state().protection())
-                                            .filter(
-                                                    seen ->
-                                                            seen.modeInForce().equals("sync")
-                                                                    || seen.detail()
-                                                                            .contains(
-                                                                                    "switch"
-                                                                                        + " over")));
+                                            .filter(seen ->
+                                                    seen.modeInForce().equals("sync")
+                                                            || seen.detail()
+                                                                    .contains("switch" + " over")));
             assertEquals("catching-up", protection.modeInForce());
             sites.a.link().switchover(LinkedSite.GROUP, "b");
             awaitLossless(sites);

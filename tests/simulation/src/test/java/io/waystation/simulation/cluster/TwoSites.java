@@ -83,10 +83,9 @@ final class TwoSites implements AutoCloseable {
     SiteConfiguration paired(String site) {
         String nodes =
                 Stream.of(a, b)
-                        .flatMap(
-                                each ->
-                                        each.nodes.stream()
-                                                .map(node -> each.name + "@" + route(site, node)))
+                        .flatMap(each ->
+                                each.nodes.stream()
+                                        .map(node -> each.name + "@" + route(site, node)))
                         .collect(Collectors.joining(","));
         return named(site).with(Map.of("nodes", nodes, "primary", "a", "startupWaitMs", "1h"));
     }
@@ -154,13 +153,12 @@ final class TwoSites implements AutoCloseable {
      * connections are not affected.
      */
     void cutConnections(String from, String to) {
-        relays.forEach(
-                (route, relay) -> {
-                    if (route.startsWith(from + ">" + to)) {
-                        Stream.of(TcpRelay.Direction.values()).forEach(relay::hold);
-                        relay.reset();
-                    }
-                });
+        relays.forEach((route, relay) -> {
+            if (route.startsWith(from + ">" + to)) {
+                Stream.of(TcpRelay.Direction.values()).forEach(relay::hold);
+                relay.reset();
+            }
+        });
     }
 
     void heal() {
@@ -169,12 +167,11 @@ final class TwoSites implements AutoCloseable {
 
     /** Restores only the outgoing connections from a site to the other site or to the witness. */
     void healConnections(String from, String to) {
-        relays.forEach(
-                (route, relay) -> {
-                    if (route.startsWith(from + ">" + to)) {
-                        relay.release();
-                    }
-                });
+        relays.forEach((route, relay) -> {
+            if (route.startsWith(from + ">" + to)) {
+                relay.release();
+            }
+        });
     }
 
     /** Returns how many bytes the relays have carried between the sites, in both directions. */
@@ -203,10 +200,9 @@ final class TwoSites implements AutoCloseable {
                                         == 1
                                 && Stream.of(a, b)
                                         .map(LinkedSite::state)
-                                        .allMatch(
-                                                link ->
-                                                        link.state().equals("mirroring")
-                                                                && link.detail().isEmpty());
+                                        .allMatch(link ->
+                                                link.state().equals("mirroring")
+                                                        && link.detail().isEmpty());
                     } catch (WaystationException closedOrChanging) {
                         return false;
                     }

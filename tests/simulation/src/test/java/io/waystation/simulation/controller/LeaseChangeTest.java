@@ -40,56 +40,50 @@ class LeaseChangeTest {
 
     @Test
     void detectsVoterThatForgetsTheLongerLeaseInARestart() {
-        assertDetects(
-                simulation ->
-                        new VoterFaults() {
-                            @Override
-                            public long recovered(long storedNs) {
-                                return 0;
-                            }
-                        });
+        assertDetects(simulation ->
+                new VoterFaults() {
+                    @Override
+                    public long recovered(long storedNs) {
+                        return 0;
+                    }
+                });
     }
 
     @Test
     void detectsMasterThatUsesTheSettingBeforeItsVoters() {
-        assertDetects(
-                simulation ->
-                        new VoterFaults() {
-                            @Override
-                            public Message sent(Message message) {
-                                return message instanceof HeartbeatResponse response
-                                        ? new HeartbeatResponse(
-                                                response.number(),
-                                                response.replicas(),
-                                                simulation.configuredExtensionNs())
-                                        : message;
-                            }
-                        });
+        assertDetects(simulation ->
+                new VoterFaults() {
+                    @Override
+                    public Message sent(Message message) {
+                        return message instanceof HeartbeatResponse response
+                                ? new HeartbeatResponse(
+                                        response.number(),
+                                        response.replicas(),
+                                        simulation.configuredExtensionNs())
+                                : message;
+                    }
+                });
     }
 
     @Test
     void detectsVoterChangeThatDoesNotWaitForPromises() {
-        assertDetects(
-                simulation ->
-                        new VoterFaults() {
-                            @Override
-                            public Message sent(Message message) {
-                                return message instanceof MembershipResponse response
-                                        ? new MembershipResponse(
-                                                response.memberNumber(),
-                                                response.voterSetVersion(),
-                                                true)
-                                        : message;
-                            }
-                        });
+        assertDetects(simulation ->
+                new VoterFaults() {
+                    @Override
+                    public Message sent(Message message) {
+                        return message instanceof MembershipResponse response
+                                ? new MembershipResponse(
+                                        response.memberNumber(), response.voterSetVersion(), true)
+                                : message;
+                    }
+                });
     }
 
     private static void assertDetects(Function<LeaseChangeSimulation, VoterFaults> bug) {
         assertTrue(
                 IntStream.rangeClosed(1, PLANTED_SEEDS_MAX)
                         .mapToObj(LeaseChangeSimulation::new)
-                        .anyMatch(
-                                simulation ->
-                                        simulation.run(bug.apply(simulation)).hadTwoMasters()));
+                        .anyMatch(simulation ->
+                                simulation.run(bug.apply(simulation)).hadTwoMasters()));
     }
 }

@@ -122,12 +122,8 @@ final class InterruptedChangeTest {
     private List<Integer> retries(String name) {
         Admin admin = client.admin();
         return Stream.of("g1", "g2")
-                .map(
-                        group ->
-                                admin.topicsOf(group)
-                                        .consumerGroup(name)
-                                        .orElseThrow()
-                                        .retryMaxTimes())
+                .map(group ->
+                        admin.topicsOf(group).consumerGroup(name).orElseThrow().retryMaxTimes())
                 .toList();
     }
 

@@ -170,12 +170,11 @@ final class OutageCalls {
     private static List<Call> parse(String table) {
         return table.lines()
                 .map(line -> line.split(" \\| ", 2))
-                .map(
-                        parts -> {
-                            String[] words = parts[0].split(" ", 2);
-                            String body = parts.length > 1 ? parts[1] : "";
-                            return new Call(Outcome.valueOf(words[0]), words[1], body);
-                        })
+                .map(parts -> {
+                    String[] words = parts[0].split(" ", 2);
+                    String body = parts.length > 1 ? parts[1] : "";
+                    return new Call(Outcome.valueOf(words[0]), words[1], body);
+                })
                 .toList();
     }
 }

@@ -198,13 +198,12 @@ final class OutageCoverageTest {
         assertEquals(
                 List.of(2, 2),
                 Stream.of("g1", "lonely")
-                        .map(
-                                it ->
-                                        client.admin()
-                                                .topicsOf(it)
-                                                .find("orders")
-                                                .orElseThrow()
-                                                .writeQueueNums())
+                        .map(it ->
+                                client.admin()
+                                        .topicsOf(it)
+                                        .find("orders")
+                                        .orElseThrow()
+                                        .writeQueueNums())
                         .toList());
         assertEquals(BEHIND, client.admin().topicsOf("lonely").backlog("billing", "orders"));
         assertEquals(

@@ -82,15 +82,12 @@ final class RedeliveryFailoverTest {
             assertEquals(
                     List.of("POP", "PUSH", "UNKNOWN"),
                     groups.stream()
-                            .map(
-                                    group ->
-                                            api.post(
-                                                            "/groups/"
-                                                                    + group
-                                                                    + "/dead-letters/redeliver",
-                                                            Map.of("all", true, "preview", true))
-                                                    .findValue("route")
-                                                    .asText())
+                            .map(group ->
+                                    api.post(
+                                                    "/groups/" + group + "/dead-letters/redeliver",
+                                                    Map.of("all", true, "preview", true))
+                                            .findValue("route")
+                                            .asText())
                             .toList());
             assertThrows(
                     NodeApi.Refused.class,

@@ -83,13 +83,12 @@ final class RedeliveryTest {
 
     private List<String> send(int count) {
         return IntStream.range(0, count)
-                .mapToObj(
-                        i ->
-                                Message.of(topic, "m" + i)
-                                        .withTag("paid")
-                                        .withKey("k" + i)
-                                        .withProperty("p", "v")
-                                        .withOrderingKey("one"))
+                .mapToObj(i ->
+                        Message.of(topic, "m" + i)
+                                .withTag("paid")
+                                .withKey("k" + i)
+                                .withProperty("p", "v")
+                                .withOrderingKey("one"))
                 .map(producer::sendAsync)
                 .toList()
                 .stream()

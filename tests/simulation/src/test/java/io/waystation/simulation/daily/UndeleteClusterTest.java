@@ -189,13 +189,9 @@ final class UndeleteClusterTest {
                 "the masters",
                 () ->
                         Stream.of("g1", "g2")
-                                .allMatch(
-                                        group ->
-                                                nodes
-                                                        .routes()
-                                                        .replicas(new GroupName(group))
-                                                        .stream()
-                                                        .anyMatch(route -> route.brokerId() == 0)));
+                                .allMatch(group ->
+                                        nodes.routes().replicas(new GroupName(group)).stream()
+                                                .anyMatch(route -> route.brokerId() == 0)));
         nodes.await(
                 "the replicas",
                 () ->

@@ -95,12 +95,12 @@ public final class DirectoryProcess implements AutoCloseable {
         try (LDAPConnection connection =
                 new LDAPConnection(tls.getSocketFactory(), "127.0.0.1", tlsPort)) {
             bindAsAdministrator(connection);
-            var unused = LDIFReader.decodeChangeRecord(true, ldif).processChange(connection);
+            var _ = LDIFReader.decodeChangeRecord(true, ldif).processChange(connection);
         }
     }
 
     private void bindAsAdministrator(LDAPConnection connection) throws LDAPException {
-        var unused =
+        var _ =
                 isSamba
                         ? connection.bind("Administrator@example.test", "Root-password-1")
                         : connection.bind("cn=root,dc=example,dc=test", "root-password");

@@ -88,7 +88,7 @@ final class SignInFixture implements AutoCloseable {
 
     boolean hasEnded(Session session) {
         try {
-            Grant unused = guard.grant(session);
+            Grant _ = guard.grant(session);
             return false;
         } catch (ManagementException e) {
             return e.reason() == Reason.NOT_SIGNED_IN;

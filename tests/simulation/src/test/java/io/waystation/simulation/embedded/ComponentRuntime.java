@@ -88,14 +88,13 @@ final class ComponentRuntime implements AutoCloseable {
                         .getConstructor()
                         .newInstance();
         watcher.start(context());
-        undo.push(
-                () -> {
-                    try {
-                        watcher.stop(context());
-                    } catch (Exception e) {
-                        throw new IllegalStateException(e);
-                    }
-                });
+        undo.push(() -> {
+            try {
+                watcher.stop(context());
+            } catch (Exception e) {
+                throw new IllegalStateException(e);
+            }
+        });
     }
 
     BundleContext context() {

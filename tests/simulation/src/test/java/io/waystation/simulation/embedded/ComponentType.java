@@ -72,12 +72,11 @@ record ComponentType(Class<?> type, ClassModel model) {
 
     List<Class<?>> services() {
         return values(model, "Component", "service")
-                .map(
-                        types ->
-                                types.stream()
-                                        .map(each -> ((AnnotationValue.OfClass) each).classSymbol())
-                                        .<Class<?>>map(ComponentType::load)
-                                        .toList())
+                .map(types ->
+                        types.stream()
+                                .map(each -> ((AnnotationValue.OfClass) each).classSymbol())
+                                .<Class<?>>map(ComponentType::load)
+                                .toList())
                 .orElse(List.of(type.getInterfaces()));
     }
 
@@ -101,12 +100,10 @@ record ComponentType(Class<?> type, ClassModel model) {
      */
     Optional<String> target(int parameter) {
         return methods("Activate")
-                .flatMap(
-                        method ->
-                                method
-                                        .findAttribute(
-                                                Attributes.runtimeInvisibleParameterAnnotations())
-                                        .stream())
+                .flatMap(method ->
+                        method
+                                .findAttribute(Attributes.runtimeInvisibleParameterAnnotations())
+                                .stream())
                 .flatMap(attribute -> attribute.parameterAnnotations().get(parameter).stream())
                 .flatMap(annotation -> annotation.elements().stream())
                 .filter(element -> element.name().equalsString("target"))
@@ -174,11 +171,10 @@ record ComponentType(Class<?> type, ClassModel model) {
                 .flatMap(found -> found.elements().stream())
                 .filter(each -> each.name().equalsString(name))
                 .findFirst()
-                .map(
-                        each ->
-                                each.value() instanceof AnnotationValue.OfArray array
-                                        ? array.values()
-                                        : List.of(each.value()));
+                .map(each ->
+                        each.value() instanceof AnnotationValue.OfArray array
+                                ? array.values()
+                                : List.of(each.value()));
     }
 
     private static List<String> texts(AttributedElement element, String annotation, String name) {

@@ -52,10 +52,8 @@ public final class DataSearch {
         // Base64 depends on the secret's offset in a group of three bytes.
         Stream<String> base64 =
                 Stream.of("", "x", "xx")
-                        .map(
-                                pad ->
-                                        Base64.getEncoder()
-                                                .encodeToString((pad + secret).getBytes(UTF_8)))
+                        .map(pad ->
+                                Base64.getEncoder().encodeToString((pad + secret).getBytes(UTF_8)))
                         .map(text -> text.substring(4, text.length() - 4));
         return Stream.concat(Stream.of(secret, URLEncoder.encode(secret, UTF_8), hex), base64);
     }

@@ -93,12 +93,11 @@ final class RoleChangeCausesTest {
                     JsonNode group = api().get(GROUP);
                     return group.path("replicas")
                                     .valueStream()
-                                    .allMatch(
-                                            replica ->
-                                                    replica.path("electable").asBoolean()
-                                                            && replica.path("state")
-                                                                    .asText()
-                                                                    .matches("MASTER|SLAVE"))
+                                    .allMatch(replica ->
+                                            replica.path("electable").asBoolean()
+                                                    && replica.path("state")
+                                                            .asText()
+                                                            .matches("MASTER|SLAVE"))
                             && !newest().path("servedAt").asText().isEmpty()
                             && newest().path("master").equals(group.path("master"));
                 });

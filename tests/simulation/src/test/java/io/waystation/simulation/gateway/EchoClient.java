@@ -98,11 +98,10 @@ final class EchoClient implements AutoCloseable {
     }
 
     void run(Consumer<ClientSession> action) {
-        call(
-                session -> {
-                    action.accept(session);
-                    return CompletableFuture.completedFuture(true);
-                });
+        call(session -> {
+            action.accept(session);
+            return CompletableFuture.completedFuture(true);
+        });
     }
 
     static ProtocolException.Reason failure(Runnable call) {
@@ -141,10 +140,8 @@ final class EchoClient implements AutoCloseable {
     }
 
     void commit(String topic, String id, String transactionId) {
-        call(
-                session ->
-                        session.producer()
-                                .endTransaction(topic, id, transactionId, true, TIMEOUT_MS));
+        call(session ->
+                session.producer().endTransaction(topic, id, transactionId, true, TIMEOUT_MS));
     }
 
     static ReceiveRequest request(
@@ -182,13 +179,9 @@ final class EchoClient implements AutoCloseable {
     }
 
     void acknowledge(String group, TopicDelivery delivery) {
-        call(
-                session ->
-                        session.consumer(group)
-                                .acknowledge(
-                                        delivery.message().topic(),
-                                        delivery.receipt(),
-                                        TIMEOUT_MS));
+        call(session ->
+                session.consumer(group)
+                        .acknowledge(delivery.message().topic(), delivery.receipt(), TIMEOUT_MS));
     }
 
     @Override

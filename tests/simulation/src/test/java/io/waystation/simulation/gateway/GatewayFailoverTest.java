@@ -71,17 +71,14 @@ final class GatewayFailoverTest {
                 producer.send(message("W", "before"));
                 consumer.acknowledge("G", consumer.receive("G", "W", 60_000));
                 CompletableFuture<List<TopicDelivery>> waiting =
-                        consumer.start(
-                                session ->
-                                        session.consumer("G")
-                                                .receive(request("W", "*", 60_000, 60_000, "")));
+                        consumer.start(session ->
+                                session.consumer("G")
+                                        .receive(request("W", "*", 60_000, 60_000, "")));
 
                 nodes.node(master).isolate();
                 CompletableFuture<SendResult> held =
-                        producer.start(
-                                session ->
-                                        session.producer()
-                                                .send(message("W", "during"), TIMEOUT_MS));
+                        producer.start(session ->
+                                session.producer().send(message("W", "during"), TIMEOUT_MS));
                 BlockingQueue<TransactionCheck> checks = new LinkedBlockingQueue<>();
                 producer.run(session -> session.producer().answerChecks(Set.of("Y"), checks::add));
                 held.join();
@@ -137,16 +134,15 @@ final class GatewayFailoverTest {
                                     "");
                     List<TopicDelivery> deliveries = second.receive("G", all);
                     assertFalse(deliveries.isEmpty(), group);
-                    deliveries.forEach(
-                            each ->
-                                    byKey.computeIfAbsent(
-                                                    each.message().messageGroup()
-                                                            + " "
-                                                            + group
-                                                            + " "
-                                                            + each.queueId(),
-                                                    _ -> new ArrayList<>())
-                                            .add(each.message().id()));
+                    deliveries.forEach(each ->
+                            byKey.computeIfAbsent(
+                                            each.message().messageGroup()
+                                                    + " "
+                                                    + group
+                                                    + " "
+                                                    + each.queueId(),
+                                            _ -> new ArrayList<>())
+                                    .add(each.message().id()));
                 }
                 assertEquals(
                         keys.stream().map(key -> List.of(key + 1, key + 2, key + 3)).toList(),

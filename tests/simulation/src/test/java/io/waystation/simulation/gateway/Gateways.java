@@ -79,7 +79,7 @@ public final class Gateways extends EmbeddedNodes {
         for (int i = 0; i < count; i++) {
             awaitState(i, ClientPort.State.LISTENING);
         }
-        int unused = master();
+        int _ = master();
         if (count > 1) {
             await("all replicas", () -> routes().replicas(new GroupName(GROUP)).size() == count);
         }
@@ -165,10 +165,8 @@ public final class Gateways extends EmbeddedNodes {
                                     .toList();
                     found.set(
                             IntStream.range(0, count)
-                                    .filter(
-                                            i ->
-                                                    node(i).isRunning()
-                                                            && masters.contains(id(name(i))))
+                                    .filter(i ->
+                                            node(i).isRunning() && masters.contains(id(name(i))))
                                     .findFirst()
                                     .orElse(-1));
                     return found.get() >= 0;
@@ -201,12 +199,11 @@ public final class Gateways extends EmbeddedNodes {
     }
 
     public void createTopic(String name, int queues) throws Exception {
-        JsonNode unused =
-                node(master()).api().post("/topics", Map.of("name", name, "queues", queues));
+        JsonNode _ = node(master()).api().post("/topics", Map.of("name", name, "queues", queues));
     }
 
     public void createGroup(String name, int retriesMax, boolean isOrdered) throws Exception {
-        JsonNode unused =
+        JsonNode _ =
                 node(master())
                         .api()
                         .post(
@@ -231,7 +228,7 @@ public final class Gateways extends EmbeddedNodes {
             Map<String, String> topics,
             Map<String, String> groups)
             throws Exception {
-        JsonNode unused =
+        JsonNode _ =
                 administrator()
                         .post(
                                 "/client-users",
@@ -249,7 +246,7 @@ public final class Gateways extends EmbeddedNodes {
 
     /** Turns access control on, which needs a user. */
     public void enforceAccessControl() throws Exception {
-        JsonNode unused = administrator().post("/access-control", Map.of("on", true));
+        JsonNode _ = administrator().post("/access-control", Map.of("on", true));
         awaitRules(AccessRules::isOn);
     }
 
@@ -260,12 +257,11 @@ public final class Gateways extends EmbeddedNodes {
                         names().stream()
                                 .map(this::node)
                                 .filter(EmbeddedNode::isRunning)
-                                .allMatch(
-                                        node ->
-                                                condition.test(
-                                                        node.service(ClientAccess.class)
-                                                                .orElseThrow()
-                                                                .rules())));
+                                .allMatch(node ->
+                                        condition.test(
+                                                node.service(ClientAccess.class)
+                                                        .orElseThrow()
+                                                        .rules())));
     }
 
     /** Returns a node's TLS service. The setting {@code tls.mode} enables it from the start. */
@@ -279,9 +275,7 @@ public final class Gateways extends EmbeddedNodes {
                 "the state " + state,
                 () ->
                         node(node).service(ClientPorts.class).orElseThrow().ports().stream()
-                                .anyMatch(
-                                        port ->
-                                                port.protocol().equals(protocol)
-                                                        && port.state() == state));
+                                .anyMatch(port ->
+                                        port.protocol().equals(protocol) && port.state() == state));
     }
 }

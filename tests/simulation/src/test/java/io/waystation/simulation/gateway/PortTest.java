@@ -171,7 +171,7 @@ final class PortTest {
 
     @Test
     void upgradedInstallationListensOnlyOnceTheOperatorEnablesIt() throws Exception {
-        NodeApi unused = nodes.administrator();
+        NodeApi _ = nodes.administrator();
         nodes.node(0).stop();
         // The data of the second release is at level 2.
         Path features = nodes.node(0).data().resolve("cluster.properties");
@@ -249,10 +249,8 @@ final class PortTest {
             client.send(message("T", "m1"));
             TopicDelivery delivery = client.receive("G", "T", ReceiveRequest.RENEWED);
             CompletableFuture<List<TopicDelivery>> waiting =
-                    client.start(
-                            session ->
-                                    session.consumer("G")
-                                            .receive(request("T", "*", 60_000, 60_000, "")));
+                    client.start(session ->
+                            session.consumer("G").receive(request("T", "*", 60_000, 60_000, "")));
             nodes.uninstall(0);
             assertEquals(List.of(), waiting.getNow(List.of(delivery)));
             assertEquals(EchoProtocol.GO_AWAY, client.read());
@@ -277,10 +275,9 @@ final class PortTest {
             slow.run(_ -> slow.connection().addResponseBytes(4 << 20));
             slow.receive("G", "T", 60_000);
             CompletableFuture<List<TopicDelivery>> next =
-                    slow.start(
-                            session ->
-                                    session.consumer("G")
-                                            .receive(request("T", "*", 60_000, TIMEOUT_MS, "")));
+                    slow.start(session ->
+                            session.consumer("G")
+                                    .receive(request("T", "*", 60_000, TIMEOUT_MS, "")));
             for (int i = 0; i < 20; i++) {
                 other.send(message("T", "later" + i));
             }
@@ -300,11 +297,10 @@ final class PortTest {
     void clientThatHoldsTooMuchMemoryAffectsOnlyItself() throws Exception {
         try (EchoClient greedy = new EchoClient(nodes.port(0));
                 EchoClient other = new EchoClient(nodes.port(0))) {
-            greedy.run(
-                    _ -> {
-                        assertFalse(greedy.connection().reserveRequestBytes((64 << 20) + 1));
-                        assertTrue(greedy.connection().reserveRequestBytes(64 << 20));
-                    });
+            greedy.run(_ -> {
+                assertFalse(greedy.connection().reserveRequestBytes((64 << 20) + 1));
+                assertTrue(greedy.connection().reserveRequestBytes(64 << 20));
+            });
             assertEquals(Reason.BUSY, failure(() -> greedy.send(message("T", "m1"))));
             other.send(message("T", "m2"));
             assertTrue(MemoryBudget.ofProcess().usedBytes() >= 64 << 20);

@@ -85,10 +85,8 @@ final class SessionTest {
                         .toList());
         assertEquals(List.of(), client.visible("G", "T"));
         CompletableFuture<List<TopicDelivery>> waiting =
-                client.start(
-                        session ->
-                                session.consumer("G")
-                                        .receive(request("T", "*", 60_000, TIMEOUT_MS, "")));
+                client.start(session ->
+                        session.consumer("G").receive(request("T", "*", 60_000, TIMEOUT_MS, "")));
         TopicMessage sent = message("T", "m1", "tag", "key", 0);
         client.send(sent);
 
@@ -132,11 +130,9 @@ final class SessionTest {
             assertEquals(message("T", "m1"), delivery.message());
             assertNotEquals(
                     delivery.receipt(),
-                    client.call(
-                            session ->
-                                    session.consumer("G")
-                                            .changeInvisibleTime(
-                                                    "T", delivery.receipt(), 0, TIMEOUT_MS)));
+                    client.call(session ->
+                            session.consumer("G")
+                                    .changeInvisibleTime("T", delivery.receipt(), 0, TIMEOUT_MS)));
         }
         assertEquals("T", client.receive("D", "%DLQ%G", 60_000).deadLetterTopic());
     }
@@ -194,10 +190,9 @@ final class SessionTest {
 
         Runnable bury =
                 () ->
-                        client.call(
-                                session ->
-                                        session.consumer("G")
-                                                .deadLetter("T", repeat.receipt(), TIMEOUT_MS));
+                        client.call(session ->
+                                session.consumer("G")
+                                        .deadLetter("T", repeat.receipt(), TIMEOUT_MS));
         bury.run();
         assertEquals(Reason.RECEIPT_INVALID, failure(bury));
         assertEquals(List.of("m1"), client.visible("D", "%DLQ%G"));
@@ -212,12 +207,8 @@ final class SessionTest {
         String receipt = client.receive("G", "T", ReceiveRequest.RENEWED).receipt();
         // The log has no message at this position, as if retention had deleted it.
         String deleted = receipt.substring(0, receipt.lastIndexOf('.')) + ".1";
-        failure(
-                () ->
-                        client.call(
-                                session ->
-                                        session.consumer("G")
-                                                .deadLetter("T", deleted, TIMEOUT_MS)));
+        failure(() ->
+                client.call(session -> session.consumer("G").deadLetter("T", deleted, TIMEOUT_MS)));
         assertEquals(
                 List.of("m1"), ids(client.receive("G", request("T", "*", 60_000, 10_000, ""))));
     }
@@ -257,12 +248,9 @@ final class SessionTest {
                 client.call(session -> session.producer().recall("T", handle, TIMEOUT_MS)));
         assertEquals(
                 Reason.ALREADY_ENDED,
-                failure(
-                        () ->
-                                client.call(
-                                        session ->
-                                                session.producer()
-                                                        .recall("T", handle, TIMEOUT_MS))));
+                failure(() ->
+                        client.call(
+                                session -> session.producer().recall("T", handle, TIMEOUT_MS))));
         TopicMessage due = message("T", "due", "", "", System.currentTimeMillis() + 300);
         client.send(due);
         TopicDelivery delivery = client.receive("G", "T", 60_000);
@@ -313,28 +301,24 @@ final class SessionTest {
         assertEquals(Reason.INVALID, failure(() -> client.commit("T", "id", "t1.g1.x")));
         assertEquals(
                 Reason.RECEIPT_INVALID,
-                failure(
-                        () ->
-                                client.call(
-                                        session ->
-                                                session.consumer("G")
-                                                        .acknowledge("T", "r1.g1", TIMEOUT_MS))));
+                failure(() ->
+                        client.call(session ->
+                                session.consumer("G").acknowledge("T", "r1.g1", TIMEOUT_MS))));
         assertEquals(
                 Reason.FILTER_INVALID,
-                failure(
-                        () ->
-                                client.receive(
-                                        "G",
-                                        new ReceiveRequest(
-                                                "T",
-                                                Gateways.GROUP,
-                                                -1,
-                                                ReceiveRequest.FilterType.SQL92,
-                                                "a >",
-                                                1,
-                                                1_000,
-                                                0,
-                                                ""))));
+                failure(() ->
+                        client.receive(
+                                "G",
+                                new ReceiveRequest(
+                                        "T",
+                                        Gateways.GROUP,
+                                        -1,
+                                        ReceiveRequest.FilterType.SQL92,
+                                        "a >",
+                                        1,
+                                        1_000,
+                                        0,
+                                        ""))));
         assertEquals(List.of(), client.visible("G", "T"));
     }
 
@@ -362,12 +346,9 @@ final class SessionTest {
             String mixed =
                     ownReceipt.substring(0, ownReceipt.lastIndexOf('.'))
                             + delivery.receipt().substring(delivery.receipt().lastIndexOf('.'));
-            failure(
-                    () ->
-                            other.call(
-                                    session ->
-                                            session.consumer("H")
-                                                    .deadLetter("U", mixed, TIMEOUT_MS)));
+            failure(() ->
+                    other.call(
+                            session -> session.consumer("H").deadLetter("U", mixed, TIMEOUT_MS)));
             assertEquals(List.of(), other.visible("H", "%DLQ%H"));
 
             assertEquals(List.of(), client.visible("G", "T"));

@@ -201,21 +201,16 @@ final class ConnectionListTest {
                             sources.stream()
                                     .flatMap(source -> source.list().stream())
                                     .filter(open -> open.address().equals(address))
-                                    .map(
-                                            open ->
-                                                    List.of(
-                                                            Math.round(
-                                                                    codes.size()
-                                                                            * open
-                                                                                    .bytesInPerSecond()
-                                                                            / open
-                                                                                    .requestsPerSecond()),
-                                                            Math.round(
-                                                                    codes.size()
-                                                                            * open
-                                                                                    .bytesOutPerSecond()
-                                                                            / open
-                                                                                    .requestsPerSecond())))
+                                    .map(open ->
+                                            List.of(
+                                                    Math.round(
+                                                            codes.size()
+                                                                    * open.bytesInPerSecond()
+                                                                    / open.requestsPerSecond()),
+                                                    Math.round(
+                                                            codes.size()
+                                                                    * open.bytesOutPerSecond()
+                                                                    / open.requestsPerSecond())))
                                     .anyMatch(expected::equals));
 
             JsonNode row = awaitOne(address);

@@ -240,10 +240,8 @@ final class GrpcRequestTest {
                 "the rate limit",
                 () ->
                         client.send(burst).getEntriesList().stream()
-                                .anyMatch(
-                                        entry ->
-                                                entry.getStatus().getCode()
-                                                        == Code.TOO_MANY_REQUESTS));
+                                .anyMatch(entry ->
+                                        entry.getStatus().getCode() == Code.TOO_MANY_REQUESTS));
     }
 
     @Test
@@ -385,10 +383,8 @@ final class GrpcRequestTest {
                         api.get("/alarms")
                                 .valueStream()
                                 .map(Object::toString)
-                                .anyMatch(
-                                        alarm ->
-                                                alarm.contains("CONSUMER_DELAY")
-                                                        && alarm.contains(topic)));
+                                .anyMatch(alarm ->
+                                        alarm.contains("CONSUMER_DELAY") && alarm.contains(topic)));
 
         api.post(
                 "/groups/" + topic + "/release",

@@ -234,15 +234,14 @@ final class JavaClientTest {
         node.await("the last delivery", () -> deliveries.size() == 5);
         assertEquals(
                 IntStream.of(1, 2, 1, 2, 1)
-                        .mapToObj(
-                                attempt ->
-                                        List.of(
-                                                        topic,
-                                                        sent.getMessageId(),
-                                                        Optional.of("paid"),
-                                                        List.of("k1"),
-                                                        attempt)
-                                                .toString())
+                        .mapToObj(attempt ->
+                                List.of(
+                                                topic,
+                                                sent.getMessageId(),
+                                                Optional.of("paid"),
+                                                List.of("k1"),
+                                                attempt)
+                                        .toString())
                         .toList(),
                 deliveries);
     }

@@ -98,11 +98,10 @@ final class JavaClients implements AutoCloseable {
                 PROVIDER.newProducerBuilder()
                         .setClientConfiguration(configuration)
                         .setTopics(topics)
-                        .setTransactionChecker(
-                                half ->
-                                        body(half).equals("checked")
-                                                ? TransactionResolution.COMMIT
-                                                : TransactionResolution.UNKNOWN)
+                        .setTransactionChecker(half ->
+                                body(half).equals("checked")
+                                        ? TransactionResolution.COMMIT
+                                        : TransactionResolution.UNKNOWN)
                         .build());
     }
 
@@ -149,11 +148,10 @@ final class JavaClients implements AutoCloseable {
         try (var threads = java.util.concurrent.Executors.newCachedThreadPool()) {
             for (AutoCloseable client : clients) {
                 var _ =
-                        threads.submit(
-                                () -> {
-                                    client.close();
-                                    return null;
-                                });
+                        threads.submit(() -> {
+                            client.close();
+                            return null;
+                        });
             }
         }
     }

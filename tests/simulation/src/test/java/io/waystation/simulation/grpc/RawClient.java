@@ -142,12 +142,11 @@ final class RawClient implements AutoCloseable {
     List<Message> receive(ReceiveMessageRequest.Builder request) {
         List<Message> messages = new ArrayList<>();
         stub().receiveMessage(request.build())
-                .forEachRemaining(
-                        response -> {
-                            if (response.hasMessage()) {
-                                messages.add(response.getMessage());
-                            }
-                        });
+                .forEachRemaining(response -> {
+                    if (response.hasMessage()) {
+                        messages.add(response.getMessage());
+                    }
+                });
         return messages;
     }
 

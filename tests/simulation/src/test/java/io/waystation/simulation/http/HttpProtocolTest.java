@@ -171,7 +171,7 @@ final class HttpProtocolTest {
                 ok(group + "extend?invisibleSeconds=900&receipt=" + receipt)
                         .path("receipt")
                         .asText();
-        JsonNode unused = ok(group + "extend?invisibleSeconds=0&receipt=" + receipt);
+        JsonNode _ = ok(group + "extend?invisibleSeconds=0&receipt=" + receipt);
 
         assertEquals(2, ok(group + "receive?waitSeconds=60").at("/messages/0/attempt").asInt());
     }

@@ -219,11 +219,10 @@ final class HttpQueueTest {
                                 "'properties':{'to':'a'}",
                                 "'properties':{'to':'b'}",
                                 "'properties':{'traceparent':'retry','to':'b'}")
-                        .map(
-                                each ->
-                                        "{'body':'due','deduplicationKey':'k','delaySeconds':3600,"
-                                                + each
-                                                + "}")
+                        .map(each ->
+                                "{'body':'due','deduplicationKey':'k','delaySeconds':3600,"
+                                        + each
+                                        + "}")
                         .collect(Collectors.joining(","));
 
         List<String> ids =

@@ -153,11 +153,10 @@ final class BlockingProducerTest {
         MessageConsumer reader = transacted.createConsumer(input);
         assertNotNull(reader.receive(WAIT_MS));
         Future<?> blocked =
-                blocked(
-                        () -> {
-                            send(transacted, text);
-                            transacted.commit();
-                        });
+                blocked(() -> {
+                    send(transacted, text);
+                    transacted.commit();
+                });
         expect("first", text);
         blocked.get();
         assertNull(reader.receiveNoWait());
@@ -170,11 +169,10 @@ final class BlockingProducerTest {
         xa.getXAResource().start(branch, XAResource.TMNOFLAGS);
         send(xa, "second");
         Future<?> blocked =
-                blocked(
-                        () -> {
-                            xa.getXAResource().end(branch, XAResource.TMSUCCESS);
-                            xa.getXAResource().commit(branch, true);
-                        });
+                blocked(() -> {
+                    xa.getXAResource().end(branch, XAResource.TMSUCCESS);
+                    xa.getXAResource().commit(branch, true);
+                });
         expect("first", "second");
         blocked.get();
     }
@@ -186,15 +184,14 @@ final class BlockingProducerTest {
         Session session = session();
         MessageProducer producer = session.createProducer(queue);
         Future<?> sender =
-                blocked(
-                        () -> {
-                            for (String text : texts) {
-                                producer.send(session.createTextMessage(text), listener);
-                                if (text.endsWith("9")) {
-                                    producer.send(session.createTextMessage(text + " synchronous"));
-                                }
-                            }
-                        });
+                blocked(() -> {
+                    for (String text : texts) {
+                        producer.send(session.createTextMessage(text), listener);
+                        if (text.endsWith("9")) {
+                            producer.send(session.createTextMessage(text + " synchronous"));
+                        }
+                    }
+                });
         assertEquals("first", receive());
         for (String text : texts) {
             assertEquals(text, receive());
@@ -227,12 +224,11 @@ final class BlockingProducerTest {
         send(session, large);
         MessageProducer producer = session.createProducer(queue);
         Future<?> sender =
-                blocked(
-                        () -> {
-                            producer.send(session.createTextMessage(large), listener);
-                            producer.send(session.createTextMessage("small"), listener);
-                            producer.send(session.createTextMessage("synchronous"));
-                        });
+                blocked(() -> {
+                    producer.send(session.createTextMessage(large), listener);
+                    producer.send(session.createTextMessage("small"), listener);
+                    producer.send(session.createTextMessage("synchronous"));
+                });
         expect("first", large, large, "small", "synchronous");
         sender.get();
     }
@@ -311,11 +307,10 @@ final class BlockingProducerTest {
     /** Starts a step on another thread, and asserts that it does not finish. */
     private static Future<?> blocked(Step step) {
         FutureTask<Boolean> task =
-                new FutureTask<>(
-                        () -> {
-                            step.run();
-                            return true;
-                        });
+                new FutureTask<>(() -> {
+                    step.run();
+                    return true;
+                });
         Thread.ofPlatform().daemon().start(task);
         assertThrows(TimeoutException.class, () -> task.get(300, TimeUnit.MILLISECONDS));
         return task;

@@ -132,11 +132,10 @@ final class JmsBridgeTest {
         node.advanceTime(1_000);
 
         node.crash();
-        node.await(
-                () -> {
-                    node.trim();
-                    return node.engine.view().topic("orders") != null && topic().size() == 1;
-                });
+        node.await(() -> {
+            node.trim();
+            return node.engine.view().topic("orders") != null && topic().size() == 1;
+        });
 
         client.configure(QUEUE, "messagesMax", 0L);
         node.advanceTime(1_000);

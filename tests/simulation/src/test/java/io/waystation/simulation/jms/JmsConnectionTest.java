@@ -318,36 +318,28 @@ final class JmsConnectionTest {
         JmsFields request =
                 messages(message(any(addresses), "x").with(PRIORITY, node.random.nextInt(-1, 11)));
         Stream.of(CONSUMER, TRANSACTION, UPLOAD, CURSOR, BYTES, LAST_DELIVERY)
-                .forEach(
-                        field ->
-                                request.with(
-                                        field, any(Arrays.asList(null, -1L, 1L, Long.MAX_VALUE))));
+                .forEach(field ->
+                        request.with(field, any(Arrays.asList(null, -1L, 1L, Long.MAX_VALUE))));
         Stream.of(COUNT, INDEX)
-                .forEach(
-                        field ->
-                                request.with(
-                                        field, any(Arrays.asList(null, -1, 1, Integer.MAX_VALUE))));
+                .forEach(field ->
+                        request.with(field, any(Arrays.asList(null, -1, 1, Integer.MAX_VALUE))));
         Stream.of(DURABLE, SHARED, JOIN, FAILED, ONE_PHASE)
                 .forEach(field -> request.with(field, node.random.nextBoolean()));
         Stream.of(XID, BODY)
-                .forEach(
-                        field ->
-                                request.with(
-                                        field,
-                                        any(Arrays.asList(null, new byte[0], BRANCH, BRANCH))));
+                .forEach(field ->
+                        request.with(field, any(Arrays.asList(null, new byte[0], BRANCH, BRANCH))));
         Stream.of(NAME, CLIENT_ID, SELECTOR)
-                .forEach(
-                        field ->
-                                request.with(
-                                        field,
-                                        any(
-                                                Arrays.asList(
-                                                        null,
-                                                        "",
-                                                        "PURGE",
-                                                        "DELETE_DESTINATION",
-                                                        "(",
-                                                        "界".repeat(255)))));
+                .forEach(field ->
+                        request.with(
+                                field,
+                                any(
+                                        Arrays.asList(
+                                                null,
+                                                "",
+                                                "PURGE",
+                                                "DELETE_DESTINATION",
+                                                "(",
+                                                "界".repeat(255)))));
         return request.with(DESTINATION, any(addresses));
     }
 

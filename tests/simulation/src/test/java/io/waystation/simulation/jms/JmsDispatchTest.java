@@ -66,7 +66,7 @@ final class JmsDispatchTest {
         client.openMany(QUEUE, 2);
         // The broker gets both grants before it dispatches.
         for (long consumer = 1; consumer <= 2; consumer++) {
-            var unused =
+            var _ =
                     client.start(
                             JmsOperation.FLOW,
                             Requests.fields(JmsField.CONSUMER, consumer)

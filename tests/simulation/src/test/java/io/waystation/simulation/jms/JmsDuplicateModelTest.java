@@ -185,10 +185,9 @@ final class JmsDuplicateModelTest {
         void commit(List<Sent> sends, Set<String> consumedKeys) {
             List<Sent> repeats =
                     sends.stream()
-                            .filter(
-                                    each ->
-                                            each.queue.storedKeys.contains(each.key)
-                                                    && !consumedKeys.contains(each.key))
+                            .filter(each ->
+                                    each.queue.storedKeys.contains(each.key)
+                                            && !consumedKeys.contains(each.key))
                             .toList();
             for (Sent each : sends) {
                 if (repeats.contains(each)) {
@@ -201,12 +200,11 @@ final class JmsDuplicateModelTest {
         }
 
         List<Sent> newSends(String likelyKey) {
-            return Stream.generate(
-                            () ->
-                                    new Sent(
-                                            anyQueue(),
-                                            random.nextBoolean() ? likelyKey : anyKey(),
-                                            "m" + bodies++))
+            return Stream.generate(() ->
+                            new Sent(
+                                    anyQueue(),
+                                    random.nextBoolean() ? likelyKey : anyKey(),
+                                    "m" + bodies++))
                     .limit(1 + random.nextInt(3))
                     .toList();
         }

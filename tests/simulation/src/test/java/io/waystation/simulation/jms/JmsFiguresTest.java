@@ -302,11 +302,10 @@ final class JmsFiguresTest {
                         .manage(JmsCommand.LIST_CONSUMERS, fields(JmsField.DESTINATION, ORDERS))
                         .get(JmsField.ITEMS)
                         .stream()
-                        .map(
-                                item ->
-                                        Stream.of("exclusive", "standby", "unacknowledged")
-                                                .map(item.get(JmsField.PROPERTIES)::get)
-                                                .toList())
+                        .map(item ->
+                                Stream.of("exclusive", "standby", "unacknowledged")
+                                        .map(item.get(JmsField.PROPERTIES)::get)
+                                        .toList())
                         .toList());
     }
 

@@ -36,11 +36,10 @@ final class JmsHomeRouteTest {
                 EmbeddedCluster node =
                         new EmbeddedCluster(directory, Shape.STANDALONE, 1, Map.of());
                 Cluster cluster =
-                        connect(
-                                () ->
-                                        lookups.incrementAndGet() <= 2
-                                                ? empty.endpoint()
-                                                : node.nameServerOf("n1").endpoint())) {
+                        connect(() ->
+                                lookups.incrementAndGet() <= 2
+                                        ? empty.endpoint()
+                                        : node.nameServerOf("n1").endpoint())) {
             assertEquals(List.of(), listDestinations(cluster));
         }
     }

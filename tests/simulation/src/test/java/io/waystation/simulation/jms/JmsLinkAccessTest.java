@@ -102,11 +102,9 @@ final class JmsLinkAccessTest {
                         "tax", Map.of("*", "SUB", "ORDERS", "DENY"),
                         "both", Map.of("*", "PUB|SUB"),
                         "neither", Map.of("other", "PUB|SUB"))
-                .forEach(
-                        (user, topics) ->
-                                administrator.post(
-                                        "/client-users",
-                                        Map.of("accessKey", user, "topics", topics)));
+                .forEach((user, topics) ->
+                        administrator.post(
+                                "/client-users", Map.of("accessKey", user, "topics", topics)));
         administrator.post(
                 "/client-users",
                 Map.of(

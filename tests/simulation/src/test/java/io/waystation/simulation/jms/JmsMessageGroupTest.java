@@ -132,14 +132,11 @@ final class JmsMessageGroupTest {
     private void send(List<String> bodies) {
         client.send(
                 bodies.stream()
-                        .map(
-                                body ->
-                                        message(QUEUE, body)
-                                                .with(
-                                                        PROPERTIES,
-                                                        Map.of(
-                                                                "JMSXGroupID",
-                                                                body.substring(0, 1))))
+                        .map(body ->
+                                message(QUEUE, body)
+                                        .with(
+                                                PROPERTIES,
+                                                Map.of("JMSXGroupID", body.substring(0, 1))))
                         .toArray(JmsFields[]::new));
     }
 }

@@ -189,11 +189,10 @@ final class JmsNode
     /** Waits until only live entries are left of the log that has been applied so far. */
     void reclaim() {
         long end = store.status().appliedPosition();
-        await(
-                () -> {
-                    trim();
-                    return store.reclaimStatus().position() >= end;
-                });
+        await(() -> {
+            trim();
+            return store.reclaimStatus().position() >= end;
+        });
     }
 
     void trim(long position) {
@@ -205,12 +204,11 @@ final class JmsNode
      */
     void expireDeletions() {
         clock.jump(Deletion.WINDOW_MS);
-        await(
-                () -> {
-                    // The simulated disk may refuse the confirmation.
-                    engine.retention().resume(UNOBSERVED);
-                    return !hasRows(Table.UNDELETABLE);
-                });
+        await(() -> {
+            // The simulated disk may refuse the confirmation.
+            engine.retention().resume(UNOBSERVED);
+            return !hasRows(Table.UNDELETABLE);
+        });
     }
 
     /** Asserts that the JMS state tables contain no leftover rows for any message. */
@@ -262,11 +260,10 @@ final class JmsNode
     /** Returns the committed log, one Base64 line for each record, as the fixtures store it. */
     List<String> encodedLog() {
         return committed.records().stream()
-                .map(
-                        record ->
-                                StandardCharsets.US_ASCII
-                                        .decode(Base64.getEncoder().encode(record.bytes()))
-                                        .toString())
+                .map(record ->
+                        StandardCharsets.US_ASCII
+                                .decode(Base64.getEncoder().encode(record.bytes()))
+                                .toString())
                 .toList();
     }
 
@@ -275,15 +272,14 @@ final class JmsNode
         store.log()
                 .append(
                         IntStream.range(0, records.size())
-                                .mapToObj(
-                                        i ->
-                                                new LogFrame(
-                                                        i + 1,
-                                                        Term.of(0, 0, 1),
-                                                        FrameKind.RECORD,
-                                                        ByteBuffer.wrap(
-                                                                Base64.getDecoder()
-                                                                        .decode(records.get(i)))))
+                                .mapToObj(i ->
+                                        new LogFrame(
+                                                i + 1,
+                                                Term.of(0, 0, 1),
+                                                FrameKind.RECORD,
+                                                ByteBuffer.wrap(
+                                                        Base64.getDecoder()
+                                                                .decode(records.get(i)))))
                                 .toList());
         committed.commit(store.log(), records.size());
     }

@@ -294,7 +294,7 @@ final class JmsOperationTest {
     /** The name server learns the route of JMS only after the first election. */
     private static boolean isJmsOffered(Waystation client) {
         try {
-            boolean unused = client.admin().isJmsInUse();
+            boolean _ = client.admin().isJmsInUse();
             return true;
         } catch (WaystationException e) {
             if (e.responseCode() != ResponseCode.TOPIC_NOT_EXIST) {

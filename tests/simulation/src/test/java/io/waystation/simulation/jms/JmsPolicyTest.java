@@ -177,13 +177,8 @@ final class JmsPolicyTest {
         return attributes(client.manage(JmsCommand.EFFECTIVE_SETTINGS, fields(DESTINATION, QUEUE)))
                 .stream()
                 .filter(item -> item.get("setting").equals(setting))
-                .map(
-                        item ->
-                                item.get("value")
-                                        + " "
-                                        + item.get("source")
-                                        + " "
-                                        + item.get("pattern"))
+                .map(item ->
+                        item.get("value") + " " + item.get("source") + " " + item.get("pattern"))
                 .findFirst()
                 .orElseThrow();
     }

@@ -72,11 +72,10 @@ final class JmsQueueTest {
         long all = client.open(QUEUE);
         client.send(
                 IntStream.range(0, 6_000)
-                        .mapToObj(
-                                i ->
-                                        message(QUEUE, "" + i)
-                                                .with(PRIORITY, i % 10)
-                                                .with(PROPERTIES, Map.of("n", i)))
+                        .mapToObj(i ->
+                                message(QUEUE, "" + i)
+                                        .with(PRIORITY, i % 10)
+                                        .with(PROPERTIES, Map.of("n", i)))
                         .toArray(JmsFields[]::new));
         assertEquals(
                 List.of("5990"),
@@ -87,7 +86,7 @@ final class JmsQueueTest {
                 IntStream.range(0, 6_000)
                         .filter(i -> i != 5990)
                         .boxed()
-                        .sorted(Comparator.comparing(i -> -(i % 10)))
+                        .sorted(Comparator.comparingInt(i -> -(i % 10)))
                         .map(String::valueOf)
                         .toList();
         List<String> browsed = new ArrayList<>();
@@ -160,12 +159,11 @@ final class JmsQueueTest {
     void movesPurgesAndDeletesLargeBacklogs() {
         client.send(
                 IntStream.range(0, 9_000)
-                        .mapToObj(
-                                i ->
-                                        message(QUEUE, "")
-                                                .with(PRIORITY, i % 3)
-                                                .with(EXPIRATION, Long.MAX_VALUE)
-                                                .with(DELIVERY_TIME, i % 2 * Long.MAX_VALUE))
+                        .mapToObj(i ->
+                                message(QUEUE, "")
+                                        .with(PRIORITY, i % 3)
+                                        .with(EXPIRATION, Long.MAX_VALUE)
+                                        .with(DELIVERY_TIME, i % 2 * Long.MAX_VALUE))
                         .toArray(JmsFields[]::new));
         client.call(CREATE_DESTINATION, fields(DESTINATION, DLQ));
         assertEquals(
@@ -188,14 +186,11 @@ final class JmsQueueTest {
     void keepsAGroupOnOneConsumerWhileItHoldsAMessage() {
         client.send(
                 Stream.of("a1", "a2", "b1")
-                        .map(
-                                body ->
-                                        message(QUEUE, body)
-                                                .with(
-                                                        PROPERTIES,
-                                                        Map.of(
-                                                                "JMSXGroupID",
-                                                                body.substring(0, 1))))
+                        .map(body ->
+                                message(QUEUE, body)
+                                        .with(
+                                                PROPERTIES,
+                                                Map.of("JMSXGroupID", body.substring(0, 1))))
                         .toArray(JmsFields[]::new));
         long first = client.open(QUEUE);
         long second = client.open(QUEUE);
@@ -248,11 +243,10 @@ final class JmsQueueTest {
             client.send(message(DLQ, "x".repeat(1 << 20)));
             client.consume(other);
             long end = node.store.status().appliedPosition();
-            node.await(
-                    () -> {
-                        node.trim();
-                        return node.store.status().trimmedPosition() >= end;
-                    });
+            node.await(() -> {
+                node.trim();
+                return node.store.status().trimmedPosition() >= end;
+            });
             node.crash();
         }
         node.setFeatureLevel(FeatureLevel.V4);

@@ -271,27 +271,22 @@ final class JmsRepublishTest {
     private List<String> bodies(int firstRetained, int firstOfTail) {
         List<BatchRecord> log = List.copyOf(node.committed.records());
         TailMessages tail =
-                new TailMessages(
-                        position ->
-                                log.stream()
-                                        .skip(firstRetained)
-                                        .filter(
-                                                record ->
-                                                        record.position() <= position
-                                                                && position < record.endPosition())
-                                        .findFirst()
-                                        .orElse(null));
+                new TailMessages(position ->
+                        log.stream()
+                                .skip(firstRetained)
+                                .filter(record ->
+                                        record.position() <= position
+                                                && position < record.endPosition())
+                                .findFirst()
+                                .orElse(null));
         return log.stream()
                 .skip(firstOfTail)
                 .flatMap(record -> tail.next(record).stream())
                 .map(tail::read)
-                .map(
-                        envelope ->
-                                envelope.has(JmsField.BODY_LENGTH)
-                                        ? "incomplete"
-                                        : new String(
-                                                envelope.get(JmsField.BODY),
-                                                StandardCharsets.UTF_8))
+                .map(envelope ->
+                        envelope.has(JmsField.BODY_LENGTH)
+                                ? "incomplete"
+                                : new String(envelope.get(JmsField.BODY), StandardCharsets.UTF_8))
                 .toList();
     }
 

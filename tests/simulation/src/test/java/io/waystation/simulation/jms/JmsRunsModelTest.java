@@ -144,7 +144,7 @@ final class JmsRunsModelTest {
             }
             models().forEach(model -> model.expire(node.clock.wallMs()));
             for (ModelClient client : node.clients) {
-                var unused = client.start(JmsOperation.HEARTBEAT, new JmsFields());
+                var _ = client.start(JmsOperation.HEARTBEAT, new JmsFields());
             }
         }
 

@@ -157,7 +157,7 @@ final class JmsRunsTest {
         upgraded.setFeatureLevel(FeatureLevel.V6);
         upgraded.advanceTime(2_000);
         // One log entry stores the second message, and delivers both.
-        var unused = worker.start(JmsOperation.SEND, Requests.messages(message(QUEUE, "packed")));
+        var _ = worker.start(JmsOperation.SEND, Requests.messages(message(QUEUE, "packed")));
         assertEquals(List.of("single", "packed"), worker.consume(consumer));
         upgraded.assertEmpty();
     }

@@ -106,14 +106,9 @@ final class JmsSimulationTest {
 
     @Test
     void findsRetentionThatIgnoresMessages() {
-        assertFinds(
-                run ->
-                        run.beforeTrim =
-                                () ->
-                                        run.node
-                                                .engine
-                                                .trimHolds()
-                                                .remove("unconsumed JMS messages"));
+        assertFinds(run ->
+                run.beforeTrim =
+                        () -> run.node.engine.trimHolds().remove("unconsumed JMS messages"));
     }
 
     private static void assertFinds(Consumer<Run> bug) {
@@ -244,12 +239,10 @@ final class JmsSimulationTest {
                                         PROPERTIES,
                                         Map.of("JMSXGroupID", "g" + node.random.nextInt(20)));
                 sends.add(producer.start(SEND, messages(work, message(ORDERED, body))));
-                failing.ifPresent(
-                        _ ->
-                                sends.add(
-                                        producer.start(
-                                                SEND,
-                                                messages(message(FailingConsumer.QUEUE, body)))));
+                failing.ifPresent(_ ->
+                        sends.add(
+                                producer.start(
+                                        SEND, messages(message(FailingConsumer.QUEUE, body)))));
             }
         }
 

@@ -18,11 +18,10 @@ final class LogFixtures {
 
     static List<String> recordsOf(JmsNode node) {
         return node.committed.records().stream()
-                .map(
-                        record ->
-                                StandardCharsets.US_ASCII
-                                        .decode(Base64.getEncoder().encode(record.bytes()))
-                                        .toString())
+                .map(record ->
+                        StandardCharsets.US_ASCII
+                                .decode(Base64.getEncoder().encode(record.bytes()))
+                                .toString())
                 .toList();
     }
 
@@ -39,15 +38,14 @@ final class LogFixtures {
                 .log()
                 .append(
                         IntStream.range(0, records.size())
-                                .mapToObj(
-                                        i ->
-                                                new LogFrame(
-                                                        i + 1,
-                                                        Term.of(0, 0, 1),
-                                                        FrameKind.RECORD,
-                                                        ByteBuffer.wrap(
-                                                                Base64.getDecoder()
-                                                                        .decode(records.get(i)))))
+                                .mapToObj(i ->
+                                        new LogFrame(
+                                                i + 1,
+                                                Term.of(0, 0, 1),
+                                                FrameKind.RECORD,
+                                                ByteBuffer.wrap(
+                                                        Base64.getDecoder()
+                                                                .decode(records.get(i)))))
                                 .toList());
         node.committed.commit(node.store.log(), records.size());
         return node;

@@ -172,7 +172,7 @@ final class ModelClient {
     /** Opens many consumers without waiting for each, and returns the last. */
     long openMany(JmsAddress destination, int count) {
         for (int i = 1; i < count; i++) {
-            var unused =
+            var _ =
                     start(
                             OPEN_CONSUMER,
                             fields(DESTINATION, destination).with(CONSUMER, ++lastConsumer));
@@ -278,13 +278,11 @@ final class ModelClient {
                             afterLatency(() -> onError(pending, error));
                         }
                     };
-            afterLatency(
-                    () ->
-                            node.service.submit(
-                                    new JmsRequest(
-                                            this, caller, pending.operation, pending.request),
-                                    0,
-                                    response));
+            afterLatency(() ->
+                    node.service.submit(
+                            new JmsRequest(this, caller, pending.operation, pending.request),
+                            0,
+                            response));
         }
 
         private void onResponse(Pending pending, JmsFields result) {
@@ -321,19 +319,16 @@ final class ModelClient {
 
         @Override
         public void deliver(JmsFields deliveries) {
-            afterLatency(
-                    () -> {
-                        for (JmsFields delivery : deliveries.get(ITEMS)) {
-                            if (!delivery.has(MESSAGE) && delivery.has(DESTINATION)) {
-                                continue; // It announces a temporary destination.
-                            }
-                            assertTrue(
-                                    delivery.get(DELIVERY_ID) > lastDelivery,
-                                    "delivery ids increase");
-                            lastDelivery = delivery.get(DELIVERY_ID);
-                            received.add(delivery);
-                        }
-                    });
+            afterLatency(() -> {
+                for (JmsFields delivery : deliveries.get(ITEMS)) {
+                    if (!delivery.has(MESSAGE) && delivery.has(DESTINATION)) {
+                        continue; // It announces a temporary destination.
+                    }
+                    assertTrue(delivery.get(DELIVERY_ID) > lastDelivery, "delivery ids increase");
+                    lastDelivery = delivery.get(DELIVERY_ID);
+                    received.add(delivery);
+                }
+            });
         }
 
         @Override

@@ -9,6 +9,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** What a queue or subscription must contain, without any notion of rows. */
+@SuppressWarnings("ReferenceEquality") // identity is meant
 final class QueueModel {
     /** One subscription's copy of a message. */
     static final class Copy {
@@ -57,11 +58,10 @@ final class QueueModel {
     }
 
     void expire(long nowMs) {
-        copies.removeIf(
-                copy ->
-                        copy.holder == null
-                                && copy.sent.expiresAtMs != 0
-                                && copy.sent.expiresAtMs <= nowMs);
+        copies.removeIf(copy ->
+                copy.holder == null
+                        && copy.sent.expiresAtMs != 0
+                        && copy.sent.expiresAtMs <= nowMs);
     }
 
     Stream<Copy> all() {

@@ -63,11 +63,10 @@ final class Requests {
 
     static List<String> bodies(List<JmsFields> items) {
         return items.stream()
-                .map(
-                        item ->
-                                new String(
-                                        JmsFields.decode(item.get(MESSAGE)).get(BODY),
-                                        StandardCharsets.UTF_8))
+                .map(item ->
+                        new String(
+                                JmsFields.decode(item.get(MESSAGE)).get(BODY),
+                                StandardCharsets.UTF_8))
                 .toList();
     }
 

@@ -164,12 +164,9 @@ final class BackPressureTest {
                             budget.usedBytes() + " bytes");
                     return responses.stream().allMatch(CompletableFuture::isDone);
                 });
-        responses.forEach(
-                response ->
-                        assertEquals(
-                                ResponseCode.SUCCESS,
-                                response.join().code(),
-                                response.join().remark()));
+        responses.forEach(response ->
+                assertEquals(
+                        ResponseCode.SUCCESS, response.join().code(), response.join().remark()));
     }
 
     /**

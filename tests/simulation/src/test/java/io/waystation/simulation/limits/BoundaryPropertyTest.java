@@ -122,18 +122,14 @@ final class BoundaryPropertyTest {
 
     private static String describe(RemotingCommand request) {
         StringBuilder text = new StringBuilder(RequestCode.describe(request.code()));
-        request.forEachField(
-                (name, value) ->
-                        text.append(' ')
-                                .append(name)
-                                .append('=')
-                                .append(
-                                        value.length() > 24
-                                                ? value.substring(0, 16)
-                                                        + "["
-                                                        + value.length()
-                                                        + "]"
-                                                : value));
+        request.forEachField((name, value) ->
+                text.append(' ')
+                        .append(name)
+                        .append('=')
+                        .append(
+                                value.length() > 24
+                                        ? value.substring(0, 16) + "[" + value.length() + "]"
+                                        : value));
         return text.toString();
     }
 }

@@ -109,12 +109,11 @@ final class ClientDialectTest {
 
         // Clients before 5.0 cannot decode a message whose topic has more than 127 bytes.
         StoredMessage retry =
-                broker.receive(
-                                () ->
-                                        fromClient(
-                                                Language.JAVA,
-                                                V4_9_8,
-                                                pull(group, "%RETRY%" + group, 0, 0)))
+                broker.receive(() ->
+                                fromClient(
+                                        Language.JAVA,
+                                        V4_9_8,
+                                        pull(group, "%RETRY%" + group, 0, 0)))
                         .getFirst();
         assertEquals(topic, retry.topic());
         broker.ok(sendBack(group, retry, -1).add("originTopic", topic));

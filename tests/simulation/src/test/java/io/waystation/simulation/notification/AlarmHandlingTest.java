@@ -46,7 +46,7 @@ final class AlarmHandlingTest {
                     "a passing check",
                     () -> other.get("/cluster/check").path("passed").asBoolean());
             for (EmbeddedNode node : cluster.nodes) {
-                Runnable unused =
+                Runnable _ =
                         node.install(
                                 NodeAlarmSource.class,
                                 () -> List.of(new ReplicaAlarm("FAULT", "", 0, "Broken")));
@@ -115,7 +115,7 @@ final class AlarmHandlingTest {
                     () -> api.get("/alarms").findValuesAsText("name").contains("NODE_SILENT"));
 
             // A later and less urgent alarm shows that everything before it has been sent.
-            Runnable unused =
+            Runnable _ =
                     cluster.nodes
                             .getFirst()
                             .install(

@@ -48,7 +48,7 @@ final class ReadableDataTest {
             String check = api.get("/cluster/check").toString();
             assertTrue(check.contains("chmod 700 '" + node.data() + "'"), check);
 
-            Runnable unused =
+            Runnable _ =
                     node.install(
                             NodeAlarmSource.class,
                             () -> List.of(new ReplicaAlarm("FAULT", "", 0, "Broken")));

@@ -50,7 +50,7 @@ final class SyslogForwardingTest {
             nodes.startStandalone("a1");
             NodeApi api = nodes.administrator("a1");
             audit(api, 500);
-            JsonNode unused = api.put(SYSLOG, target(syslog));
+            JsonNode _ = api.put(SYSLOG, target(syslog));
             // By then the node has written the batch, and most of it is in the receiver's memory.
             nodes.await("the first records", () -> syslog.messages().size() >= 100);
             syslog.kill();
@@ -75,7 +75,7 @@ final class SyslogForwardingTest {
                 SiteNodes nodes = new SiteNodes(directory)) {
             nodes.startStandalone("a1");
             NodeApi api = nodes.administrator("a1");
-            JsonNode unused = api.put(SYSLOG, target(syslog));
+            JsonNode _ = api.put(SYSLOG, target(syslog));
             awaitDelivered(nodes, api);
             String first = syslog.messages().getFirst().body();
             syslog.kill();
@@ -114,7 +114,7 @@ final class SyslogForwardingTest {
             }
             NodeApi lost = nodes.administrator("a1");
             NodeApi survivor = nodes.api("a3").asAdministrator();
-            JsonNode unused = lost.put(SYSLOG, target(syslog));
+            JsonNode _ = lost.put(SYSLOG, target(syslog));
             nodes.await(
                     "every node",
                     () -> {
@@ -220,7 +220,7 @@ final class SyslogForwardingTest {
             assertEquals("", failedStep(api, valid));
             assertEquals(List.of("TEST"), syslog.messages().stream().map(Message::id).toList());
 
-            JsonNode unused = api.put(SYSLOG, valid);
+            JsonNode _ = api.put(SYSLOG, valid);
             assertEquals("", failedStep(api, with(valid, "clientKey", "")), "the key is kept");
             awaitDelivered(nodes, api);
             String keyLine = String.valueOf(valid.get("clientKey")).lines().toList().get(1);

@@ -120,7 +120,7 @@ final class WebHookDeliveryTest {
             for (String name : List.of("a1", "a2", "a3")) {
                 nodes.startInCluster(name, "g1");
             }
-            JsonNode unused =
+            JsonNode _ =
                     nodes.administrator("a1").post("/settings", Map.of("WEB_HOOK", hook.url(USER)));
             for (String name : List.of("a2", "a3")) {
                 Path marker = nodes.node(name).data().resolve("management/receivers");
@@ -155,7 +155,7 @@ final class WebHookDeliveryTest {
     /** Raises an alarm on a node, waits until a1 has reported it, and returns what ends it. */
     private static Runnable raise(SiteNodes nodes, FastApiWebHook hook, String node)
             throws Exception {
-        JsonNode unused =
+        JsonNode _ =
                 nodes.administrator("a1").post("/settings", Map.of("WEB_HOOK", hook.url(USER)));
         Runnable end = nodes.node(node).install(NodeAlarmSource.class, FAULT);
         awaitEvent(nodes, hook, "a1", "begun: " + nodes.id(node) + ": " + FAULT_TEXT);

@@ -172,7 +172,7 @@ final class DriverConsumerTest {
         node.send(node.topic("stuck", 1), "a");
         BlockingQueue<Integer> attempts = new LinkedBlockingQueue<>();
         // The driver's timeout is in minutes, so this uses the client's option directly.
-        try (var unused =
+        try (var _ =
                 node.own.batchConsumer(
                         ConsumerOptions.group("stuck")
                                 .subscribe("SHOP%stuck")

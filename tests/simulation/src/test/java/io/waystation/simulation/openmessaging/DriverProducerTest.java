@@ -228,18 +228,14 @@ final class DriverProducerTest {
                                         properties, _ -> TransactionStatus.Unknow),
                         "GID_s");
         TransactionTemplate spring = new TransactionTemplate(new ResourcelessTransactions());
-        spring.executeWithoutResult(
-                status -> {
-                    TransactionHelper.synchronizeSpringTransaction(
-                            producer.prepare(message(topic, "no")));
-                    status.setRollbackOnly();
-                });
-        spring.executeWithoutResult(
-                _ -> {
-                    TransactionHelper.synchronizeSpringTransaction(
-                            producer.prepare(message(topic, "yes")));
-                    assertEquals(0, node.stored(topic));
-                });
+        spring.executeWithoutResult(status -> {
+            TransactionHelper.synchronizeSpringTransaction(producer.prepare(message(topic, "no")));
+            status.setRollbackOnly();
+        });
+        spring.executeWithoutResult(_ -> {
+            TransactionHelper.synchronizeSpringTransaction(producer.prepare(message(topic, "yes")));
+            assertEquals(0, node.stored(topic));
+        });
         assertEquals("yes", text(next(node.receive(topic))));
         assertEquals(1, node.stored(topic));
         assertRefused(

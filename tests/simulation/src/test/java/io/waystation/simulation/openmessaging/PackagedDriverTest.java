@@ -41,10 +41,9 @@ final class PackagedDriverTest {
                     jar.stream()
                             .map(JarEntry::getName)
                             .filter(name -> name.endsWith(".class"))
-                            .filter(
-                                    name ->
-                                            !name.matches(
-                                                    "(io/waystation/openmessaging|io/openmessaging/sofamq|com/alipay/sofa/sofamq/client)/.*"))
+                            .filter(name ->
+                                    !name.matches(
+                                            "(io/waystation/openmessaging|io/openmessaging/sofamq|com/alipay/sofa/sofamq/client)/.*"))
                             .toList());
         }
     }

@@ -103,12 +103,11 @@ final class MockBucket implements AutoCloseable {
         String prefix = query.replaceFirst(".*prefix=?([^&]*).*", "$1");
         return objects.keySet().stream()
                 .filter(key -> key.startsWith(prefix))
-                .map(
-                        key ->
-                                query.contains("delimiter")
-                                        ? "<CommonPrefixes><Prefix>%s</Prefix></CommonPrefixes>"
-                                                .formatted(key.substring(0, key.indexOf('/') + 1))
-                                        : "<Contents><Key>%s</Key></Contents>".formatted(key))
+                .map(key ->
+                        query.contains("delimiter")
+                                ? "<CommonPrefixes><Prefix>%s</Prefix></CommonPrefixes>"
+                                        .formatted(key.substring(0, key.indexOf('/') + 1))
+                                : "<Contents><Key>%s</Key></Contents>".formatted(key))
                 .distinct()
                 .collect(
                         Collectors.joining(

@@ -48,14 +48,12 @@ final class PluginRolloutTest extends PluginCluster {
                                 starts.add(
                                         node
                                                 + cluster.nodes.stream()
-                                                        .filter(
-                                                                each ->
-                                                                        Files.exists(
-                                                                                each.data()
-                                                                                        .resolveSibling(
-                                                                                                "plugins")
-                                                                                        .resolve(
-                                                                                                JAR)))
+                                                        .filter(each ->
+                                                                Files.exists(
+                                                                        each.data()
+                                                                                .resolveSibling(
+                                                                                        "plugins")
+                                                                                .resolve(JAR)))
                                                         .count()));
         JsonNode started = cluster.admin().upload(PLUGINS, first);
         assertRefused(

@@ -94,23 +94,20 @@ final class CliPage {
         page.block(Markdown.text(String.join("\n", root.usageMessage().footer())));
         page.table(
                 children(root)
-                        .map(
-                                child ->
-                                        List.of(
-                                                link(child.name(), child.qualifiedName()),
-                                                Markdown.text(
-                                                        child.usageMessage().description()[0])))
+                        .map(child ->
+                                List.of(
+                                        link(child.name(), child.qualifiedName()),
+                                        Markdown.text(child.usageMessage().description()[0])))
                         .toList(),
                 "Command",
                 "Purpose");
         page.block("## Global options");
         arguments(root.args().stream().map(Argument::of).toList());
         children(root).forEach(this::family);
-        sharedOptions.forEach(
-                (title, options) -> {
-                    page.block("## " + title);
-                    arguments(options);
-                });
+        sharedOptions.forEach((title, options) -> {
+            page.block("## " + title);
+            arguments(options);
+        });
         return page.toString();
     }
 
@@ -165,7 +162,9 @@ final class CliPage {
 
     private Command read(CommandSpec command, String heading) {
         List<ArgSpec> own = new ArrayList<>(command.positionalParameters());
-        own.sort(Comparator.comparing(argument -> ((PositionalParamSpec) argument).index().min()));
+        own.sort(
+                Comparator.comparingInt(
+                        argument -> ((PositionalParamSpec) argument).index().min()));
         command.options().stream()
                 .filter(option -> !option.inherited() && !option.hidden())
                 .sorted(Comparator.comparing(OptionSpec::longestName))
@@ -194,7 +193,7 @@ final class CliPage {
         Map<String, Argument> bySyntax = new LinkedHashMap<>();
         all.stream()
                 .filter(argument -> Collections.frequency(all, argument) >= COMMON_USES_MIN)
-                .sorted(Comparator.comparing(argument -> -Collections.frequency(all, argument)))
+                .sorted(Comparator.comparingInt(argument -> -Collections.frequency(all, argument)))
                 .forEach(argument -> bySyntax.putIfAbsent(argument.syntax(), argument));
         return bySyntax.values().stream()
                 .sorted(

@@ -91,10 +91,9 @@ final class RequestCommandsTest {
     Stream<DynamicTest> declarationsMatchTheOpenApiDocument() {
         return commands(new CommandLine(new Main()))
                 .filter(line -> line.getCommand() instanceof RequestCommand)
-                .map(
-                        line ->
-                                DynamicTest.dynamicTest(
-                                        line.getCommandSpec().qualifiedName(), () -> check(line)));
+                .map(line ->
+                        DynamicTest.dynamicTest(
+                                line.getCommandSpec().qualifiedName(), () -> check(line)));
     }
 
     @Test
@@ -213,11 +212,10 @@ final class RequestCommandsTest {
         Pattern.compile("([^&=]+)=([^&]*)")
                 .matcher(Objects.toString(uri.getRawQuery(), ""))
                 .results()
-                .forEach(
-                        field ->
-                                query.put(
-                                        field.group(1),
-                                        URLDecoder.decode(field.group(2), StandardCharsets.UTF_8)));
+                .forEach(field ->
+                        query.put(
+                                field.group(1),
+                                URLDecoder.decode(field.group(2), StandardCharsets.UTF_8)));
         String path = uri.getPath().substring("/api/v1".length());
         HttpApi api = nodes.node("a1").service(HttpApi.class).orElseThrow();
         try (exchange) {

@@ -86,14 +86,13 @@ Set these on the console's *Settings* > *General* page or through `/api/v1/setti
     /** Omits the description of a node setting from that of the option which overrides it. */
     private static String description(Setting setting) {
         return nodeSettings()
-                .filter(
-                        overridden ->
-                                setting.description()
-                                        .equals(
-                                                overridden.description()
-                                                        + " Overrides "
-                                                        + overridden.key()
-                                                        + "."))
+                .filter(overridden ->
+                        setting.description()
+                                .equals(
+                                        overridden.description()
+                                                + " Overrides "
+                                                + overridden.key()
+                                                + "."))
                 .map(overridden -> "Overrides " + overridden.key() + ".")
                 .findFirst()
                 .orElse(setting.description());

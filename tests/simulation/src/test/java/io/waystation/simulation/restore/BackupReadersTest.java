@@ -53,19 +53,18 @@ final class BackupReadersTest {
     @Test
     void anOfflineCommandKeepsItsBackupAndNoOther() throws Exception {
         offline(target)
-                .read(
-                        source -> {
-                            String read = source.id();
-                            backUp();
-                            String unread = ids().getFirst();
-                            backUp();
-                            // A run prunes before it copies, so this one has seen the last three.
-                            backUp();
+                .read(source -> {
+                    String read = source.id();
+                    backUp();
+                    String unread = ids().getFirst();
+                    backUp();
+                    // A run prunes before it copies, so this one has seen the last three.
+                    backUp();
 
-                            assertTrue(ids().contains(read));
-                            assertFalse(ids().contains(unread));
-                            assertTrue(verify(source) > 0);
-                        });
+                    assertTrue(ids().contains(read));
+                    assertFalse(ids().contains(unread));
+                    assertTrue(verify(source) > 0);
+                });
 
         backUp();
         cluster.await("the pruning", () -> ids().size() == 1);
@@ -76,18 +75,15 @@ final class BackupReadersTest {
         String series = ids().getFirst().split("/", 2)[0];
         String path = "/cluster-backups/other-series/" + series;
         offline(target)
-                .read(
-                        source -> {
-                            assertTrue(source.id().startsWith(series));
-                            backups++;
-                            assertDoesNotThrow(() -> schedule("a long passphrase"));
-                            String refusal =
-                                    assertThrows(
-                                                    NodeApi.Refused.class,
-                                                    () -> cluster.admin().delete(path))
-                                            .getMessage();
-                            assertTrue(refusal.contains("is being read"), refusal);
-                        });
+                .read(source -> {
+                    assertTrue(source.id().startsWith(series));
+                    backups++;
+                    assertDoesNotThrow(() -> schedule("a long passphrase"));
+                    String refusal =
+                            assertThrows(NodeApi.Refused.class, () -> cluster.admin().delete(path))
+                                    .getMessage();
+                    assertTrue(refusal.contains("is being read"), refusal);
+                });
 
         cluster.admin().delete(path);
         assertEquals(List.of(), ids());
@@ -143,13 +139,12 @@ final class BackupReadersTest {
         List<Path> before = Directories.list(set);
 
         offline(set)
-                .read(
-                        source -> {
-                            assertTrue(verify(source) > 0);
-                            assertTrue(
-                                    Directories.list(set).toString().contains("Z.reader."),
-                                    () -> Directories.list(set).toString());
-                        });
+                .read(source -> {
+                    assertTrue(verify(source) > 0);
+                    assertTrue(
+                            Directories.list(set).toString().contains("Z.reader."),
+                            () -> Directories.list(set).toString());
+                });
 
         assertEquals(before, Directories.list(set));
     }

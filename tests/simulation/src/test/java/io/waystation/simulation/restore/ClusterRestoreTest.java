@@ -138,11 +138,9 @@ final class ClusterRestoreTest {
             Map<String, String> options = new HashMap<>();
             admin.get("/configuration")
                     .path("entries")
-                    .forEach(
-                            entry ->
-                                    options.put(
-                                            entry.path("key").asText(),
-                                            entry.path("desired").asText()));
+                    .forEach(entry ->
+                            options.put(
+                                    entry.path("key").asText(), entry.path("desired").asText()));
             assertEquals("", options.get("group.g1.retentionHours"), "the log holds it");
             assertEquals(Map.of("g1", "720", "later", "720"), retentionHoursByGroup(admin));
             assertEquals("2", options.get("group.g1.minInSync"));

@@ -88,11 +88,8 @@ final class JoinWithSetupCodeTest {
                             cluster.admin()
                                     .get("/events")
                                     .valueStream()
-                                    .filter(
-                                            event ->
-                                                    event.path("kind")
-                                                            .asText()
-                                                            .equals("NODE_JOINED"))
+                                    .filter(event ->
+                                            event.path("kind").asText().equals("NODE_JOINED"))
                                     .map(event -> event.path("subject").asText())
                                     .toList()
                                     .equals(List.of(node.id().value())));

@@ -118,12 +118,11 @@ final class ReclaimedRestoreTest {
 
     private static boolean allHaveSparseSegments(EmbeddedCluster cluster) {
         return cluster.nodes.stream()
-                .allMatch(
-                        node ->
-                                segments(node).stream()
-                                        .map(SegmentRow::of)
-                                        .filter(row -> row.basePosition() < REWRITTEN_BYTES)
-                                        .allMatch(SegmentRow::isSparse));
+                .allMatch(node ->
+                        segments(node).stream()
+                                .map(SegmentRow::of)
+                                .filter(row -> row.basePosition() < REWRITTEN_BYTES)
+                                .allMatch(SegmentRow::isSparse));
     }
 
     private static List<Path> segments(EmbeddedNode node) {

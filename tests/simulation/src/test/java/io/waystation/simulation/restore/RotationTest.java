@@ -71,12 +71,11 @@ final class RotationTest {
             await(cluster, rotation, "state", "DONE");
 
             // An earlier attempt ended after one node had changed to its secret.
-            cluster.nodes.forEach(
-                    node ->
-                            transport(node)
-                                    .secret()
-                                    .orElseThrow()
-                                    .advance(ClusterSecret.Step.ACCEPT, "abandoned"));
+            cluster.nodes.forEach(node ->
+                    transport(node)
+                            .secret()
+                            .orElseThrow()
+                            .advance(ClusterSecret.Step.ACCEPT, "abandoned"));
             transport(last).secret().orElseThrow().advance(ClusterSecret.Step.USE, "abandoned");
             assertRefused("unfinished", () -> admin.post("/join-tokens", Map.of()));
             await(cluster, admin.post(SECRET, Map.of()), "state", "DONE");

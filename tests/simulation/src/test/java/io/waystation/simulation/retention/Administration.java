@@ -56,10 +56,9 @@ record Administration(World world, Random random) {
         world.running().forEach(Administration::enforce);
         World.TOPICS.stream()
                 .filter(topic -> PolicyEdits.covers(pattern, topic))
-                .forEach(
-                        topic ->
-                                world.model.setLimit(
-                                        topic, topic.equals(pattern), limit.name, limit.value));
+                .forEach(topic ->
+                        world.model.setLimit(
+                                topic, topic.equals(pattern), limit.name, limit.value));
         for (ModelledBroker broker : world.running()) {
             PolicyCommands.Effect preview =
                     broker.group.result(reply -> policies(broker).preview(List.of(policy), reply));
@@ -125,13 +124,12 @@ record Administration(World world, Random random) {
     private void requestRemoval(ModelledBroker broker, String topic, boolean isQueued) {
         world.model.present(broker.number).stream()
                 .filter(each -> each.topic.name.equals(topic))
-                .filter(
-                        each ->
-                                isQueued
-                                        ? each.queue != null
-                                                && !each.topic.isDeleted
-                                                && !world.model.awaitsImport(each)
-                                        : each.queue == null)
+                .filter(each ->
+                        isQueued
+                                ? each.queue != null
+                                        && !each.topic.isDeleted
+                                        && !world.model.awaitsImport(each)
+                                : each.queue == null)
                 .forEach(each -> each.isRemovalRequested = true);
     }
 
@@ -156,12 +154,11 @@ record Administration(World world, Random random) {
             ModelledBroker added = world.addBroker();
             policies(world.running().getFirst())
                     .list()
-                    .forEach(
-                            (pattern, setting) -> {
-                                if (setting.version() > 0) {
-                                    set(added, TopicPolicy.parse(pattern, setting.value()));
-                                }
-                            });
+                    .forEach((pattern, setting) -> {
+                        if (setting.version() > 0) {
+                            set(added, TopicPolicy.parse(pattern, setting.value()));
+                        }
+                    });
         }
     }
 
@@ -174,11 +171,8 @@ record Administration(World world, Random random) {
             world.deletedMs.put(topic.name, world.model.nowMs);
             topic.numbers.keySet().stream()
                     .map(number -> world.brokers.get(number).group)
-                    .forEach(
-                            group ->
-                                    group.engine
-                                            .topics()
-                                            .deleteTopic(topic.name, group.completion("")));
+                    .forEach(group ->
+                            group.engine.topics().deleteTopic(topic.name, group.completion("")));
         }
     }
 
@@ -191,21 +185,15 @@ record Administration(World world, Random random) {
                 || world.model.nowMs - world.deletedMs.get(topic.name) >= Deletion.WINDOW_MS) {
             return;
         }
-        topic.numbers.forEach(
-                (broker, number) -> {
-                    GroupFixture group = world.brokers.get(broker).group;
-                    group.engine.view().deletions().all().values().stream()
-                            .filter(
-                                    each ->
-                                            each.deletedTopic() != null
-                                                    && each.deletedTopic().number() == number)
-                            .forEach(
-                                    each ->
-                                            group.engine
-                                                    .undelete()
-                                                    .undelete(each.id(), group.completion("")));
-                    group.executor.run();
-                });
+        topic.numbers.forEach((broker, number) -> {
+            GroupFixture group = world.brokers.get(broker).group;
+            group.engine.view().deletions().all().values().stream()
+                    .filter(each ->
+                            each.deletedTopic() != null && each.deletedTopic().number() == number)
+                    .forEach(each ->
+                            group.engine.undelete().undelete(each.id(), group.completion("")));
+            group.executor.run();
+        });
         topic.isDeleted = false;
         unsettle(topic, world.model.nowMs + Model.RECREATED_SETTLING_MS);
     }
@@ -228,21 +216,19 @@ record Administration(World world, Random random) {
             if (name.equals(World.RETRYING) && world.model.topics.containsKey(companion)) {
                 world.model.topics.get(companion).isDeleted = true;
                 world.running()
-                        .forEach(
-                                each ->
-                                        each.group
-                                                .engine
-                                                .topics()
-                                                .deleteTopic(companion, each.group.completion("")));
-            }
-        }
-        world.running()
-                .forEach(
-                        each ->
+                        .forEach(each ->
                                 each.group
                                         .engine
                                         .topics()
-                                        .deleteGroup(name, true, each.group.completion("")));
+                                        .deleteTopic(companion, each.group.completion("")));
+            }
+        }
+        world.running()
+                .forEach(each ->
+                        each.group
+                                .engine
+                                .topics()
+                                .deleteGroup(name, true, each.group.completion("")));
     }
 
     static void unsettle(Topic topic, long untilMs) {

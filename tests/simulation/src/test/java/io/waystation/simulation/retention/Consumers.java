@@ -84,11 +84,8 @@ record Consumers(World world, Random random) {
 
     private List<ModelledBroker> hosts(Topic topic) {
         return world.running().stream()
-                .filter(
-                        each ->
-                                topic != null
-                                        && !topic.isDeleted
-                                        && topic.numbers.containsKey(each.number))
+                .filter(each ->
+                        topic != null && !topic.isDeleted && topic.numbers.containsKey(each.number))
                 .toList();
     }
 

@@ -269,12 +269,10 @@ final class Model {
 
     private long bytesFrom(Message first) {
         return present(first.broker).stream()
-                .filter(
-                        each ->
-                                each.topic == first.topic
-                                        && (first.queue == null
-                                                || (each.queue != null
-                                                        && each.position >= first.position)))
+                .filter(each ->
+                        each.topic == first.topic
+                                && (first.queue == null
+                                        || (each.queue != null && each.position >= first.position)))
                 .mapToLong(each -> each.bytes)
                 .sum();
     }

@@ -100,14 +100,13 @@ final class ModelledBroker {
     /** Registers the holds with which JMS protects what its links have not imported. */
     private void holdForLinks(TrimHolds holds) {
         holds.setTrackedTopics(this::isLinked);
-        holds.setTrackedOffsets(
-                (topic, queue) ->
-                        isLinked(topic)
-                                ? model.topics
-                                        .get(topic)
-                                        .imported
-                                        .getOrDefault(new Queue(number, queue.intValue()), 0L)
-                                : Long.MAX_VALUE);
+        holds.setTrackedOffsets((topic, queue) ->
+                isLinked(topic)
+                        ? model.topics
+                                .get(topic)
+                                .imported
+                                .getOrDefault(new Queue(number, queue.intValue()), 0L)
+                        : Long.MAX_VALUE);
         holds.put(
                 "JMS links",
                 (wanted, _) ->
@@ -146,10 +145,9 @@ final class ModelledBroker {
     void checkWaiting(Topic topic) {
         boolean isAlarmed =
                 group.engine.alarms().list().stream()
-                        .anyMatch(
-                                alarm ->
-                                        alarm.kind().equals("READERS_UNKNOWN")
-                                                && alarm.subject().equals(topic.name));
+                        .anyMatch(alarm ->
+                                alarm.kind().equals("READERS_UNKNOWN")
+                                        && alarm.subject().equals(topic.name));
         boolean canWait = !topic.isDeleted && !topic.name.equals(World.RETRIES);
         assertTrue(
                 isAlarmed ? canWait && topic.waitsIn(number) : !canWait || !hasLongWaited(topic),
@@ -182,11 +180,8 @@ final class ModelledBroker {
         Set<Integer> scheduled = scheduledIds();
         List<Message> missing =
                 model.present(number).stream()
-                        .filter(
-                                each ->
-                                        each.queue == null
-                                                ? !scheduled.contains(each.id)
-                                                : !isQueued(each))
+                        .filter(each ->
+                                each.queue == null ? !scheduled.contains(each.id) : !isQueued(each))
                         .toList();
         // A flood fills the other half of the disk within the time that retention looks ahead.
         boolean isFilling = Math.max(usedBytes(), observedBytes) > DISK_BYTES * 2 / 5;
@@ -266,20 +261,16 @@ final class ModelledBroker {
                 .filter(each -> each.queue == null)
                 .map(each -> each.topic.name)
                 .distinct()
-                .forEach(
-                        topic ->
-                                scheduled(topic, null)
-                                        .items()
-                                        .forEach(item -> ids.add(idOf(item.message()))));
+                .forEach(topic ->
+                        scheduled(topic, null)
+                                .items()
+                                .forEach(item -> ids.add(idOf(item.message()))));
         return ids;
     }
 
     ScheduledMessages.Page scheduled(String topic, String discardedBy) {
-        return group.result(
-                reply ->
-                        group.engine
-                                .scheduled()
-                                .step(topic, 0, Long.MAX_VALUE, discardedBy, reply));
+        return group.result(reply ->
+                group.engine.scheduled().step(topic, 0, Long.MAX_VALUE, discardedBy, reply));
     }
 
     private static int idOf(ByteBuffer stored) {

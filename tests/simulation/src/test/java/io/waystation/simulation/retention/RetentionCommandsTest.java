@@ -189,10 +189,9 @@ final class RetentionCommandsTest {
                     25,
                     report.path("removals")
                             .valueStream()
-                            .filter(
-                                    each ->
-                                            each.path("cause").asText().equals(cause)
-                                                    && each.path("origin").asText().equals("admin"))
+                            .filter(each ->
+                                    each.path("cause").asText().equals(cause)
+                                            && each.path("origin").asText().equals("admin"))
                             .mapToInt(each -> each.path("unread").asInt())
                             .sum(),
                     report::toString);
@@ -222,10 +221,9 @@ final class RetentionCommandsTest {
                 "the route of " + group,
                 () ->
                         client.admin().cluster().brokers().values().stream()
-                                .anyMatch(
-                                        each ->
-                                                each.brokerName().equals(group)
-                                                        && each.addresses().containsKey(0L)));
+                                .anyMatch(each ->
+                                        each.brokerName().equals(group)
+                                                && each.addresses().containsKey(0L)));
     }
 
     private JsonNode apply(String file) {

@@ -83,11 +83,8 @@ class RetentionModelTest {
     private static long runOrShrink(long seed) {
         Random random = new Random(seed);
         List<Step> steps =
-                Stream.generate(
-                                () ->
-                                        new Step(
-                                                World.pick(random, Action.WEIGHTED),
-                                                random.nextLong()))
+                Stream.generate(() ->
+                                new Step(World.pick(random, Action.WEIGHTED), random.nextLong()))
                         .limit(STEPS)
                         .toList();
         try {

@@ -102,11 +102,10 @@ record Traffic(World world, Random random) {
         Long quotaBytes = world.model.limits(topic.name).quotaBytes;
         long ownBytes =
                 world.model.present(broker.number).stream()
-                        .filter(
-                                each ->
-                                        each.topic.name.equals(topic.name)
-                                                ? each.topic == topic || each.queue == null
-                                                : each.topic.name.startsWith("%"))
+                        .filter(each ->
+                                each.topic.name.equals(topic.name)
+                                        ? each.topic == topic || each.queue == null
+                                        : each.topic.name.startsWith("%"))
                         .mapToLong(each -> each.bytes)
                         .sum();
         boolean isJustified =

@@ -324,10 +324,9 @@ final class DataSettingsTest {
                 .get(GROUP)
                 .path("replicas")
                 .valueStream()
-                .filter(
-                        replica ->
-                                replica.path("state").asText().equals("MASTER")
-                                        && replica.path("node").asText().equals(nodes.id(name)))
+                .filter(replica ->
+                        replica.path("state").asText().equals("MASTER")
+                                && replica.path("node").asText().equals(nodes.id(name)))
                 .map(replica -> replica.path("address").asText())
                 .findAny()
                 .orElse("");
@@ -362,12 +361,9 @@ final class DataSettingsTest {
                                 .get("/configuration/effective")
                                 .path("settings")
                                 .valueStream()
-                                .anyMatch(
-                                        row ->
-                                                row.path("key").asText().equals(HOURS)
-                                                        && row.path("value")
-                                                                .asText()
-                                                                .equals(hours)));
+                                .anyMatch(row ->
+                                        row.path("key").asText().equals(HOURS)
+                                                && row.path("value").asText().equals(hours)));
     }
 
     private void awaitAlarm(String name, String text) throws Exception {

@@ -296,17 +296,14 @@ final class LeaseSimulation {
                                 EPOCH.logId(),
                                 1,
                                 bug == Bug.LOSS_NOT_CHECKED ? Ballot.ANY_LOSS : end + LOSS_MAX);
-        var unused =
+        var _ =
                 quorum.revoke(ballot)
-                        .thenAccept(
-                                vote -> {
-                                    // A rollback replaces the master that asked.
-                                    if (vote == Vote.ACCEPTED
-                                            && !isTakeoverSuspended
-                                            && mirrored >= end) {
-                                        promote(isSync);
-                                    }
-                                });
+                        .thenAccept(vote -> {
+                            // A rollback replaces the master that asked.
+                            if (vote == Vote.ACCEPTED && !isTakeoverSuspended && mirrored >= end) {
+                                promote(isSync);
+                            }
+                        });
     }
 
     private void promote(boolean isSync) {

@@ -30,7 +30,7 @@ final class OtherConsolesTest {
             nodes.node("a2").announceConsole("https://[::1]:2");
             nodes.node("a3").announceConsole("not a URL");
             nodes.node("b1").announceConsole("http://localhost:4");
-            var unused = nodes.join("b1", nodes.invite(Map.of()));
+            var _ = nodes.join("b1", nodes.invite(Map.of()));
             nodes.awaitComplete();
 
             Consoles consoles = nodes.node("a1").service(Management.class).orElseThrow().consoles();

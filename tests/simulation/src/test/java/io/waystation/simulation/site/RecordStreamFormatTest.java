@@ -47,16 +47,11 @@ class RecordStreamFormatTest {
                                 (in, out) -> {
                                     request.complete(List.of(in.text(), in.text(), numbers(in)));
                                     out.text("PREFIX").number(0);
-                                    out.continueWith(
-                                            stream -> {
-                                                stream.send(
-                                                        next ->
-                                                                next.text("PREFIX")
-                                                                        .number(0)
-                                                                        .text("later"));
-                                                feedback.complete(
-                                                        numbers(stream.receive(TIMEOUT_MS)));
-                                            });
+                                    out.continueWith(stream -> {
+                                        stream.send(next ->
+                                                next.text("PREFIX").number(0).text("later"));
+                                        feedback.complete(numbers(stream.receive(TIMEOUT_MS)));
+                                    });
                                 });
                 LinkClient client = new LinkClient(address, keys);
                 RecordStream stream = new RecordStream(client.newStream())) {

@@ -141,12 +141,11 @@ final class RotationUnderLoadTest {
                 () ->
                         api.get("/nodes")
                                 .valueStream()
-                                .anyMatch(
-                                        node ->
-                                                node.path("leader").asBoolean()
-                                                        && !node.path("id")
-                                                                .asText()
-                                                                .equals(nodes.id("a3"))));
+                                .anyMatch(node ->
+                                        node.path("leader").asBoolean()
+                                                && !node.path("id")
+                                                        .asText()
+                                                        .equals(nodes.id("a3"))));
     }
 
     private List<String> send(String master) throws Exception {

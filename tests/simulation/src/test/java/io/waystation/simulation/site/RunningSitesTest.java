@@ -75,12 +75,11 @@ final class RunningSitesTest {
     void runningSitesArePairedAndStayFencedWithoutTheirDataOrController() throws Exception {
         Set<String> leakingChannels = ConcurrentHashMap.newKeySet();
         nodes.network()
-                .observePlaintext(
-                        (channel, message) -> {
-                            if (ISO_8859_1.decode(message).toString().contains("PRIVATE")) {
-                                leakingChannels.add(channel);
-                            }
-                        });
+                .observePlaintext((channel, message) -> {
+                    if (ISO_8859_1.decode(message).toString().contains("PRIVATE")) {
+                        leakingChannels.add(channel);
+                    }
+                });
         for (String name : nodes.names()) {
             nodes.start(name);
         }
@@ -152,11 +151,10 @@ final class RunningSitesTest {
         AtomicLong before = new AtomicLong();
         SiteConfiguration stored =
                 nodes.node(name)
-                        .changeSites(
-                                old -> {
-                                    before.set(old.revision());
-                                    return change.apply(old);
-                                });
+                        .changeSites(old -> {
+                            before.set(old.revision());
+                            return change.apply(old);
+                        });
         assertEquals(before.get() + 1, stored.revision());
         return stored.revision();
     }

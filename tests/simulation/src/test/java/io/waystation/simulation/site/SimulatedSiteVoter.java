@@ -50,13 +50,12 @@ final class SimulatedSiteVoter implements VoteStore {
             CompletableFuture<Vote> result = new CompletableFuture<>();
             loop.after(TimeUnit.SECONDS.toNanos(5), () -> result.complete(Vote.UNREACHABLE));
             int addressed = disks;
-            network.accept(
-                    () -> {
-                        if (addressed == disks) {
-                            Vote vote = vote(ballot);
-                            network.accept(() -> result.complete(vote));
-                        }
-                    });
+            network.accept(() -> {
+                if (addressed == disks) {
+                    Vote vote = vote(ballot);
+                    network.accept(() -> result.complete(vote));
+                }
+            });
             return result;
         };
     }

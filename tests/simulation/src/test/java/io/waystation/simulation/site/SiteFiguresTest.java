@@ -152,13 +152,12 @@ final class SiteFiguresTest {
         return nodes.api(observer)
                 .get("/dr/nodes")
                 .valueStream()
-                .map(
-                        node ->
-                                "%s %s %s"
-                                        .formatted(
-                                                node.path("site").asText(),
-                                                node.path("reachable"),
-                                                node.path("masterOf")))
+                .map(node ->
+                        "%s %s %s"
+                                .formatted(
+                                        node.path("site").asText(),
+                                        node.path("reachable"),
+                                        node.path("masterOf")))
                 .sorted()
                 .toList();
     }

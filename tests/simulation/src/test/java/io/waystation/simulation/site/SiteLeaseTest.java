@@ -57,13 +57,12 @@ class SiteLeaseTest {
     void aPlantedBugIsFound(Bug bug, String violation) {
         assertTrue(
                 LongStream.rangeClosed(1, 100)
-                        .anyMatch(
-                                seed ->
-                                        new LeaseSimulation(seed, bug)
-                                                .withRandomFaults()
-                                                .runSeconds(400)
-                                                .violations
-                                                .contains(violation)));
+                        .anyMatch(seed ->
+                                new LeaseSimulation(seed, bug)
+                                        .withRandomFaults()
+                                        .runSeconds(400)
+                                        .violations
+                                        .contains(violation)));
     }
 
     @Test

@@ -106,7 +106,7 @@ public final class SiteNodes extends EmbeddedNodes {
         Stream.of(witness).forEach(name -> body.put("witness", linkAddress(name)));
         String token = invite(body);
         // Adding a witness takes a lease period.
-        JsonNode unused = set("a1", "leaseMs", "3s");
+        JsonNode _ = set("a1", "leaseMs", "3s");
         JsonNode unusedMirror = join("b1", token);
         for (String name : witness) {
             JsonNode unusedWitness = join(name, token);

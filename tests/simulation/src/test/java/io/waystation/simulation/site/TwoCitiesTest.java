@@ -70,7 +70,7 @@ final class TwoCitiesTest {
         nodes.api("a1").post("/cluster/repair", Map.of("belowMinZones", "degrade"));
         awaitResilience();
         nodes.startInCluster("b1", "g1", Map.of("node.zone", "remote"));
-        JsonNode unused = nodes.join("b1", nodes.invite(Map.of()));
+        JsonNode _ = nodes.join("b1", nodes.invite(Map.of()));
         nodes.awaitComplete();
     }
 

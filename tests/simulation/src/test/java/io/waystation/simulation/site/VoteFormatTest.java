@@ -81,16 +81,15 @@ class VoteFormatTest {
                 (in, out) -> {
                     putReleasedReport(out);
                     out.number(1)
-                            .section(
-                                    group ->
-                                            putNumbers(group, 35, 2, 3, 35, 20, 8, 0, 0, 0, 1)
-                                                    .text("SYNC")
-                                                    .number(30)
-                                                    .text("why")
-                                                    .number(3_000)
-                                                    .text("")
-                                                    .text("3:WHY0:")
-                                                    .text("later"));
+                            .section(group ->
+                                    putNumbers(group, 35, 2, 3, 35, 20, 8, 0, 0, 0, 1)
+                                            .text("SYNC")
+                                            .number(30)
+                                            .text("why")
+                                            .number(3_000)
+                                            .text("")
+                                            .text("3:WHY0:")
+                                            .text("later"));
                     out.number(1)
                             .section(
                                     vote -> putNumbers(vote, 7, 1, 0, 99, 5, 30, 10).text("later"));

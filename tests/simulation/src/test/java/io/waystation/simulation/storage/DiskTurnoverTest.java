@@ -172,11 +172,9 @@ public final class DiskTurnoverTest {
                                 && group.call()
                                         .path("replicas")
                                         .valueStream()
-                                        .allMatch(
-                                                replica ->
-                                                        replica.path("inSync").asBoolean()
-                                                                && replica.path("electable")
-                                                                        .asBoolean()));
+                                        .allMatch(replica ->
+                                                replica.path("inSync").asBoolean()
+                                                        && replica.path("electable").asBoolean()));
         List<String> names = cluster.nodes.stream().map(node -> node.id().value()).toList();
         return names.indexOf(group.call().path("master").asText());
     }

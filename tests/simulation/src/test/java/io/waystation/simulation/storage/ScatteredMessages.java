@@ -96,9 +96,8 @@ final class ScatteredMessages implements AutoCloseable {
         }
         try (JMSContext late = factory.createContext()) {
             for (JMSConsumer consumer : List.of(late.createConsumer(queue), subscriber(late))) {
-                numbers.forEach(
-                        number ->
-                                assertEquals(number, consumer.receiveBody(String.class, WAIT_MS)));
+                numbers.forEach(number ->
+                        assertEquals(number, consumer.receiveBody(String.class, WAIT_MS)));
                 assertNull(consumer.receiveNoWait());
             }
         }

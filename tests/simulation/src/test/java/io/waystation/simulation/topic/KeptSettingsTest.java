@@ -230,7 +230,7 @@ final class KeptSettingsTest {
     }
 
     private static void run(String... command) throws IOException {
-        String unused = cluster.nodes.getFirst().execute(command);
+        String _ = cluster.nodes.getFirst().execute(command);
     }
 
     private static TopicConfig orderedTopic(String name) {
@@ -266,13 +266,8 @@ final class KeptSettingsTest {
 
     private static List<String> group(String name) {
         return Stream.of("g1", "g2")
-                .map(
-                        group ->
-                                describe(
-                                        client.admin()
-                                                .topicsOf(group)
-                                                .consumerGroup(name)
-                                                .orElseThrow()))
+                .map(group ->
+                        describe(client.admin().topicsOf(group).consumerGroup(name).orElseThrow()))
                 .toList();
     }
 

@@ -142,10 +142,8 @@ final class ClusterTraceTest {
                 Producer producer = client.producer(ProducerOptions.group("shop"));
                 sends =
                         IntStream.range(0, 200)
-                                .mapToObj(
-                                        i ->
-                                                producer.sendAsync(
-                                                        Message.of(topic, "x").withKey("k" + i)))
+                                .mapToObj(i ->
+                                        producer.sendAsync(Message.of(topic, "x").withKey("k" + i)))
                                 .toList();
             }
             for (CompletableFuture<SendReceipt> send : sends) {

@@ -60,12 +60,11 @@ final class TracedCluster implements AutoCloseable {
 
     static List<String> rows(JsonNode objects, String... fields) {
         return objects.valueStream()
-                .map(
-                        object ->
-                                List.of(fields).stream()
-                                        .map(field -> object.path(field).asText())
-                                        .filter(text -> !text.isEmpty())
-                                        .toList())
+                .map(object ->
+                        List.of(fields).stream()
+                                .map(field -> object.path(field).asText())
+                                .filter(text -> !text.isEmpty())
+                                .toList())
                 .map(values -> String.join(" ", values))
                 .toList();
     }

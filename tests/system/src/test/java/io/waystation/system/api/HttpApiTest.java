@@ -157,11 +157,8 @@ final class HttpApiTest {
                 Map.of("moves", admin.get("/groups/Billing/reset?topic=Orders&to=end")));
         Awaitility.await()
                 .atMost(TIMEOUT)
-                .until(
-                        () ->
-                                admin.get("/groups/Billing")
-                                        .findValuesAsText("committed")
-                                        .contains("2"));
+                .until(() ->
+                        admin.get("/groups/Billing").findValuesAsText("committed").contains("2"));
         admin.post("/topics/Orders", Map.of("readQueues", 2));
         assertEquals(2, admin.get("/topics/Orders").path("readQueues").asInt());
         admin.delete("/groups/Billing");
@@ -218,19 +215,18 @@ final class HttpApiTest {
         }
         Awaitility.await()
                 .atMost(TIMEOUT)
-                .untilAsserted(
-                        () ->
-                                assertEquals(
-                                        List.of(
-                                                "BROKER_DELETE_TOPIC",
-                                                "BROKER_RESET_OFFSETS",
-                                                "BROKER_PUT_TOPIC"),
-                                        admin
-                                                .get("/audit?words=Audited&onNode=" + other)
-                                                .findValuesAsText("action")
-                                                .stream()
-                                                .distinct()
-                                                .toList()));
+                .untilAsserted(() ->
+                        assertEquals(
+                                List.of(
+                                        "BROKER_DELETE_TOPIC",
+                                        "BROKER_RESET_OFFSETS",
+                                        "BROKER_PUT_TOPIC"),
+                                admin
+                                        .get("/audit?words=Audited&onNode=" + other)
+                                        .findValuesAsText("action")
+                                        .stream()
+                                        .distinct()
+                                        .toList()));
     }
 
     @Test
@@ -261,20 +257,17 @@ final class HttpApiTest {
                 admin.get("/audit" + there + "&words=RUN_PLUGIN").findPath("after").asText());
         Awaitility.await()
                 .atMost(TIMEOUT)
-                .until(
-                        () ->
-                                admin.get("/alarms")
-                                        .findValuesAsText("detail")
-                                        .contains("Writes are suspended for maintenance."));
+                .until(() ->
+                        admin.get("/alarms")
+                                .findValuesAsText("detail")
+                                .contains("Writes are suspended for maintenance."));
         assertTrue(
                 admin.get("/diagnostics" + there)
                         .path("metrics")
                         .asText()
                         .lines()
-                        .anyMatch(
-                                line ->
-                                        line.matches(
-                                                "waystation_plugin_hold_active.plugin=.* 1.0")));
+                        .anyMatch(line ->
+                                line.matches("waystation_plugin_hold_active.plugin=.* 1.0")));
     }
 
     /** Runs last, because it leaves access control on. */
@@ -285,41 +278,34 @@ final class HttpApiTest {
                 admin.post("/client-users", Map.of("accessKey", "shop")).path("secretKey").asText();
         admin.post("/access-control", Map.of("on", true));
         Map.of(secret, "client:shop", "mistyped-secret", "(client)")
-                .forEach(
-                        (key, user) -> {
-                            String group = key.equals(secret) ? "Signed" : "Mistyped";
-                            try (Waystation client =
-                                    Waystation.connect(
-                                            ClientOptions.of(cluster.cluster().nameServers())
-                                                    .credentials(new Credentials("shop", key)))) {
-                                Awaitility.await()
-                                        .atMost(TIMEOUT)
-                                        .pollInterval(Duration.ofSeconds(1))
-                                        .untilAsserted(
-                                                () -> {
-                                                    assertThrows(
-                                                            RuntimeException.class,
-                                                            () ->
-                                                                    client.admin()
-                                                                            .putGroup(
-                                                                                    new SubscriptionGroupConfig(
-                                                                                            group,
-                                                                                            1)));
-                                                    JsonNode record =
-                                                            admin.get(
-                                                                            "/audit?words="
-                                                                                    + group
-                                                                                    + "&onNode="
-                                                                                    + other)
-                                                                    .path(0);
-                                                    assertEquals(user, record.path("who").asText());
-                                                    assertTrue(
-                                                            record.path("result")
-                                                                    .asText()
-                                                                    .startsWith("NOT_ALLOWED"));
-                                                });
-                            }
-                        });
+                .forEach((key, user) -> {
+                    String group = key.equals(secret) ? "Signed" : "Mistyped";
+                    try (Waystation client =
+                            Waystation.connect(
+                                    ClientOptions.of(cluster.cluster().nameServers())
+                                            .credentials(new Credentials("shop", key)))) {
+                        Awaitility.await()
+                                .atMost(TIMEOUT)
+                                .pollInterval(Duration.ofSeconds(1))
+                                .untilAsserted(() -> {
+                                    assertThrows(
+                                            RuntimeException.class,
+                                            () ->
+                                                    client.admin()
+                                                            .putGroup(
+                                                                    new SubscriptionGroupConfig(
+                                                                            group, 1)));
+                                    JsonNode record =
+                                            admin.get("/audit?words=" + group + "&onNode=" + other)
+                                                    .path(0);
+                                    assertEquals(user, record.path("who").asText());
+                                    assertTrue(
+                                            record.path("result")
+                                                    .asText()
+                                                    .startsWith("NOT_ALLOWED"));
+                                });
+                    }
+                });
     }
 
     private static HttpResponse<String> send(String method, String path, String token)

@@ -172,13 +172,9 @@ final class BackupAttachmentsTest {
 
     private void assertRestored(int installations, String... optionalPlugins) throws Exception {
         Path pending = fresh.directory().resolve("data/restored-attachments.zip");
-        eventually(
-                () ->
-                        log(fresh)
-                                        .contains(
-                                                "The plugins and the audit log of the backup are"
-                                                        + " restored")
-                                && Files.notExists(pending));
+        eventually(() ->
+                log(fresh).contains("The plugins and the audit log of the backup are" + " restored")
+                        && Files.notExists(pending));
         eventually(() -> log(fresh).contains("Replication strategy hold is available"));
         try (ConsoleApi api = new ConsoleApi(fresh.directory(), freshPort)) {
             api.signIn();
@@ -195,10 +191,9 @@ final class BackupAttachmentsTest {
 
     private static boolean isActive(JsonNode plugins, String name) {
         return plugins.valueStream()
-                .anyMatch(
-                        each ->
-                                each.path("symbolicName").asText().contains(name)
-                                        && each.path("state").asText().equals("ACTIVE"));
+                .anyMatch(each ->
+                        each.path("symbolicName").asText().contains(name)
+                                && each.path("state").asText().equals("ACTIVE"));
     }
 
     private static String log(MessageServer node) throws IOException {

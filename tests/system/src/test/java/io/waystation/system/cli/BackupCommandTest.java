@@ -191,12 +191,11 @@ final class BackupCommandTest extends ClientTest {
                 StandardOpenOption.APPEND);
         node.start();
         await().ignoreExceptions()
-                .until(
-                        () -> {
-                            try (Stream<Path> files = Files.walk(backup)) {
-                                return files.anyMatch(file -> file.endsWith(".verified"));
-                            }
-                        });
+                .until(() -> {
+                    try (Stream<Path> files = Files.walk(backup)) {
+                        return files.anyMatch(file -> file.endsWith(".verified"));
+                    }
+                });
 
         node.killIdle();
         node.start();

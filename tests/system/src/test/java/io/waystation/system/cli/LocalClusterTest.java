@@ -145,13 +145,12 @@ final class LocalClusterTest {
         diagnose(pid, "JFR.start", "name=profile", "settings=profile");
         Awaitility.await()
                 .atMost(TIMEOUT)
-                .until(
-                        () -> {
-                            diagnose(pid, "JFR.dump", "name=profile", "filename=" + file);
-                            return RecordingFile.readAllEvents(file).stream()
-                                    .map(event -> event.getEventType().getName())
-                                    .anyMatch("jdk.ExecutionSample"::equals);
-                        });
+                .until(() -> {
+                    diagnose(pid, "JFR.dump", "name=profile", "filename=" + file);
+                    return RecordingFile.readAllEvents(file).stream()
+                            .map(event -> event.getEventType().getName())
+                            .anyMatch("jdk.ExecutionSample"::equals);
+                });
         diagnose(pid, "JFR.stop", "name=profile");
     }
 

@@ -89,10 +89,8 @@ final class CompatibilityTableTest {
         }
         TEST.matcher(row)
                 .results()
-                .filter(
-                        test ->
-                                !tests.getOrDefault(test.group(1), "")
-                                        .contains(" " + test.group(2) + "("))
+                .filter(test ->
+                        !tests.getOrDefault(test.group(1), "").contains(" " + test.group(2) + "("))
                 .forEach(test -> problems.add("no such test: " + test.group()));
     }
 

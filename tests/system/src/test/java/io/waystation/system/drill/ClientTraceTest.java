@@ -103,14 +103,13 @@ final class ClientTraceTest {
     private static List<String> events(JsonNode result) {
         return result.at("/messages/0/events")
                 .valueStream()
-                .map(
-                        event ->
-                                "%s %s %s %s"
-                                        .formatted(
-                                                event.path("kind").asText(),
-                                                event.path("group").asText(),
-                                                event.path("attempt").asText(),
-                                                event.path("result").asText()))
+                .map(event ->
+                        "%s %s %s %s"
+                                .formatted(
+                                        event.path("kind").asText(),
+                                        event.path("group").asText(),
+                                        event.path("attempt").asText(),
+                                        event.path("result").asText()))
                 .toList();
     }
 
@@ -140,14 +139,10 @@ final class ClientTraceTest {
                             "DELIVERY " + group + " 2 FAILED",
                             "DEAD_LETTER " + group + " 0 SUCCEEDED");
             await().untilAsserted(() -> assertEquals(expected, events(topic, failing)));
-            await().untilAsserted(
-                            () ->
-                                    assertEquals(
-                                            List.of(
-                                                    SENT,
-                                                    STORED,
-                                                    "DELIVERY " + group + " 1 SUCCEEDED"),
-                                            events(topic, good)));
+            await().untilAsserted(() ->
+                    assertEquals(
+                            List.of(SENT, STORED, "DELIVERY " + group + " 1 SUCCEEDED"),
+                            events(topic, good)));
             JsonNode printed = nodes.run("n2", "message", "trace", topic, "--key", "order-1");
             assertEquals(expected, events(printed));
             assertEquals("127.0.0.1", printed.at("/messages/0/events/2/host").asText());
@@ -166,13 +161,10 @@ final class ClientTraceTest {
                     producer.sendBatch(List.of(Outgoing.of(topic, "a"), Outgoing.of(topic, "b")));
             List<CompletableFuture<Sent>> burst =
                     IntStream.range(0, 100)
-                            .mapToObj(
-                                    i ->
-                                            producer.sendAsync(
-                                                    Outgoing.of(topic, "x")
-                                                            .keyed(
-                                                                    "a%1$d b%1$d c%1$d"
-                                                                            .formatted(i))))
+                            .mapToObj(i ->
+                                    producer.sendAsync(
+                                            Outgoing.of(topic, "x")
+                                                    .keyed("a%1$d b%1$d c%1$d".formatted(i))))
                             .toList();
 
             List<String> ids = new ArrayList<>(List.of(batch.msgId().split(",", -1)));
@@ -207,14 +199,10 @@ final class ClientTraceTest {
             own.consumer(
                     ConsumerOptions.group(group).subscribe(topic).startFrom(StartFrom.earliest()),
                     _ -> {});
-            await().untilAsserted(
-                            () ->
-                                    assertEquals(
-                                            List.of(
-                                                    SENT,
-                                                    STORED,
-                                                    "DELIVERY " + group + " 1 SUCCEEDED"),
-                                            events(topic, id)));
+            await().untilAsserted(() ->
+                    assertEquals(
+                            List.of(SENT, STORED, "DELIVERY " + group + " 1 SUCCEEDED"),
+                            events(topic, id)));
 
             String printed = tools.mqadmin("queryMsgTraceById", "-i", id);
             assertTrue(

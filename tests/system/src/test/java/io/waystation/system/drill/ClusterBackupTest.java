@@ -61,7 +61,7 @@ final class ClusterBackupTest {
             nodes.run("n1", "config", "set", "group.g1.retentionHours=720");
             nodes.run(
                     "n1", "broker-group", "create", CREATED, "--members=n2+n3", "--strategy=raft");
-            Set<String> unused = digests(nodes);
+            Set<String> _ = digests(nodes);
             nodes.run("n1", "config", "set", "group." + CREATED + ".retentionHours=360");
             nodes.run("n1", "topic", "create", TOPIC);
             send(nodes);
@@ -142,23 +142,17 @@ final class ClusterBackupTest {
         Set<String> digests = new TreeSet<>();
         admin.cluster()
                 .brokers()
-                .forEach(
-                        (group, broker) -> {
-                            if (!broker.addresses().containsKey(0L)
-                                    || broker.addresses().size()
-                                            < (group.equals(CREATED) ? 2 : 3)) {
-                                throw new IllegalStateException(
-                                        "A replica is missing: " + broker.addresses());
-                            }
-                            broker.addresses()
-                                    .values()
-                                    .forEach(
-                                            address ->
-                                                    digests.add(
-                                                            group
-                                                                    + " "
-                                                                    + admin.stateDigest(address)));
-                        });
+                .forEach((group, broker) -> {
+                    if (!broker.addresses().containsKey(0L)
+                            || broker.addresses().size() < (group.equals(CREATED) ? 2 : 3)) {
+                        throw new IllegalStateException(
+                                "A replica is missing: " + broker.addresses());
+                    }
+                    broker.addresses()
+                            .values()
+                            .forEach(address ->
+                                    digests.add(group + " " + admin.stateDigest(address)));
+                });
         return digests;
     }
 

@@ -117,7 +117,7 @@ final class ConfigurationCommandsTest {
         nodes.await(
                 first + " is deleted",
                 () -> {
-                    SendReceipt unused = producer.send(LARGE);
+                    SendReceipt _ = producer.send(LARGE);
                     return PlannedLoad.retry(() -> puller.minOffset(first.queue()))
                             > first.offset();
                 });

@@ -38,15 +38,14 @@ final class DeliveryExpectations {
         Map<String, Long> visibleMs = new HashMap<>();
         stored.forEach(message -> visibleMs.putIfAbsent(message.keys(), message.storedMs()));
         List<String> violations = new ArrayList<>();
-        later.forEach(
-                (key, notBeforeMs) -> {
-                    Long atMs = visibleMs.get(key);
-                    if (atMs == null) {
-                        violations.add("never came: " + key);
-                    } else if (atMs < notBeforeMs) {
-                        violations.add((notBeforeMs - atMs) + " ms too early: " + key);
-                    }
-                });
+        later.forEach((key, notBeforeMs) -> {
+            Long atMs = visibleMs.get(key);
+            if (atMs == null) {
+                violations.add("never came: " + key);
+            } else if (atMs < notBeforeMs) {
+                violations.add((notBeforeMs - atMs) + " ms too early: " + key);
+            }
+        });
         Set<String> seen = new HashSet<>(never);
         seen.retainAll(visibleMs.keySet());
         seen.forEach(key -> violations.add("must not be seen: " + key));

@@ -222,12 +222,10 @@ final class DisasterRecoveryTest {
                 String[] words =
                         Stream.of(command.replaceFirst("#.*", "").strip().split(" +"))
                                 .skip(1)
-                                .map(
-                                        word ->
-                                                word.startsWith("sites")
-                                                        ? sites.home("")
-                                                                + word.substring("sites".length())
-                                                        : word)
+                                .map(word ->
+                                        word.startsWith("sites")
+                                                ? sites.home("") + word.substring("sites".length())
+                                                : word)
                                 .toArray(String[]::new);
                 CommandLine.Outcome outcome = CommandLine.runInProcess(words);
                 assertEquals(0, outcome.code(), command + "\n" + outcome);
@@ -290,18 +288,17 @@ final class DisasterRecoveryTest {
         try (Waystation client = Waystation.connect(ClientOptions.of(nameServer))) {
             eventually()
                     .ignoreExceptions()
-                    .until(
-                            () ->
-                                    sites.json("b1", "broker-group show " + group)
-                                            .at("/0/address")
-                                            .asText()
-                                            .equals(
-                                                    client.admin()
-                                                            .cluster()
-                                                            .brokers()
-                                                            .get(group)
-                                                            .addresses()
-                                                            .get(0L)));
+                    .until(() ->
+                            sites.json("b1", "broker-group show " + group)
+                                    .at("/0/address")
+                                    .asText()
+                                    .equals(
+                                            client.admin()
+                                                    .cluster()
+                                                    .brokers()
+                                                    .get(group)
+                                                    .addresses()
+                                                    .get(0L)));
         }
     }
 
@@ -312,11 +309,10 @@ final class DisasterRecoveryTest {
                     .until(
                             () ->
                                     IntStream.range(0, 8)
-                                            .mapToObj(
-                                                    i ->
-                                                            sendWithRetries(producer, zone)
-                                                                    .queue()
-                                                                    .broker())
+                                            .mapToObj(i ->
+                                                    sendWithRetries(producer, zone)
+                                                            .queue()
+                                                            .broker())
                                             .collect(Collectors.toSet()),
                             Set.of(group)::equals);
         }
@@ -431,13 +427,8 @@ final class DisasterRecoveryTest {
                 for (long offset = 0; offset < consumer.maxOffset(queue); ) {
                     Pulled pulled = consumer.pull(queue, "*", offset, 32);
                     pulled.messages()
-                            .forEach(
-                                    message ->
-                                            stored.add(
-                                                    location(
-                                                            queue,
-                                                            message.offset(),
-                                                            message.body())));
+                            .forEach(message ->
+                                    stored.add(location(queue, message.offset(), message.body())));
                     assertTrue(pulled.nextOffset() > offset, pulled::toString);
                     offset = pulled.nextOffset();
                 }

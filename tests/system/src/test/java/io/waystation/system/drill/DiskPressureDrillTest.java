@@ -58,11 +58,9 @@ final class DiskPressureDrillTest {
             Puller slow = client.puller("slow");
             await().until(() -> isStored(producer));
             slow.commit(QUEUE, 0);
-            await().until(
-                            () ->
-                                    !isStored(producer)
-                                            && alarms(client, server)
-                                                    .contains("DISK_FULL topic orders"));
+            await().until(() ->
+                    !isStored(producer)
+                            && alarms(client, server).contains("DISK_FULL topic orders"));
             await().until(() -> alarms(client, server).contains("DISK_PRESSURE slow"));
             assertEquals(0, slow.minOffset(QUEUE));
 
@@ -81,11 +79,10 @@ final class DiskPressureDrillTest {
 
             // Keep filling the disk until the reserved space is used up too. Writes by the
             // controller and the console then fail, and so does the configuration change.
-            await().until(
-                            () -> {
-                                disk.fill("others", 0);
-                                return set(disk, "retentionHours=" + ++hours).code() != 0;
-                            });
+            await().until(() -> {
+                disk.fill("others", 0);
+                return set(disk, "retentionHours=" + ++hours).code() != 0;
+            });
             disk.remove("others");
             // A successful configuration change proves that the controller and the console can
             // write again.

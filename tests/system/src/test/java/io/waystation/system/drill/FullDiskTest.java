@@ -108,19 +108,18 @@ final class FullDiskTest {
         try (MessageServer server = start(KEEP_CONSUMED)) {
             KillDrill drill = new KillDrill(server, 1, () -> {}, (int) TIMEOUT.toMillis());
             Report report =
-                    drill.during(
-                            () -> {
-                                drill.awaitAcknowledged(1000);
-                                disk.fill("ballast", FREE_BYTES);
-                                assertRefusedForTheDisk(server);
-                                drill.awaitConsumed();
-                                disk.fill("others", 0);
-                                drill.readAll();
-                                assertRefusedForTheDisk(server);
-                                disk.remove("ballast");
-                                disk.remove("others");
-                                drill.awaitAcknowledged(1000);
-                            });
+                    drill.during(() -> {
+                        drill.awaitAcknowledged(1000);
+                        disk.fill("ballast", FREE_BYTES);
+                        assertRefusedForTheDisk(server);
+                        drill.awaitConsumed();
+                        disk.fill("others", 0);
+                        drill.readAll();
+                        assertRefusedForTheDisk(server);
+                        disk.remove("ballast");
+                        disk.remove("others");
+                        drill.awaitAcknowledged(1000);
+                    });
             assertEquals(List.of(), report.violations(), server::logTail);
             Set<Integer> codes = new HashSet<>(drill.failures().keySet());
             // Under load, clients may time out, and the broker may throttle sends while LMDB
@@ -138,14 +137,13 @@ final class FullDiskTest {
         try (MessageServer server = start(KEEP_CONSUMED)) {
             KillDrill drill = new KillDrill(server, 2, () -> freeSpaceOnceStarted(server));
             Report report =
-                    drill.during(
-                            () -> {
-                                fillUnderLoad(server, drill);
-                                assertRefusedForTheDisk(server);
-                                drill.awaitConsumed();
-                                drill.killAndRestart();
-                                drill.awaitAcknowledged(1000);
-                            });
+                    drill.during(() -> {
+                        fillUnderLoad(server, drill);
+                        assertRefusedForTheDisk(server);
+                        drill.awaitConsumed();
+                        drill.killAndRestart();
+                        drill.awaitAcknowledged(1000);
+                    });
             assertEquals(List.of(), report.violations(), server::logTail);
         }
     }
@@ -157,18 +155,17 @@ final class FullDiskTest {
     private void fillUnderLoad(MessageServer server, KillDrill drill) {
         await().pollDelay(Duration.ZERO)
                 .pollInterval(LMDB_WRITE_WAIT)
-                .until(
-                        () -> {
-                            // If the log file cannot be written either, the message appears in the
-                            // process output.
-                            if ((log() + server.logTail()).contains("no space left")) {
-                                return true;
-                            }
-                            disk.remove("others");
-                            drill.awaitAcknowledged(1000);
-                            disk.fill("others", 0);
-                            return false;
-                        });
+                .until(() -> {
+                    // If the log file cannot be written either, the message appears in the
+                    // process output.
+                    if ((log() + server.logTail()).contains("no space left")) {
+                        return true;
+                    }
+                    disk.remove("others");
+                    drill.awaitAcknowledged(1000);
+                    disk.fill("others", 0);
+                    return false;
+                });
     }
 
     /**
@@ -179,11 +176,10 @@ final class FullDiskTest {
         // Fill the disk again. Killing the node freed the space of files that it had deleted but
         // still held open.
         disk.fill("others", 0);
-        Thread.startVirtualThread(
-                () -> {
-                    await().until(() -> server.logTail().contains("node.state cannot be written"));
-                    disk.remove("others");
-                });
+        Thread.startVirtualThread(() -> {
+            await().until(() -> server.logTail().contains("node.state cannot be written"));
+            disk.remove("others");
+        });
     }
 
     @Test
@@ -203,10 +199,9 @@ final class FullDiskTest {
             // because retention checks the disk every 10 s and pauses for a minute after a
             // deletion.
             await().atMost(TIMEOUT.multipliedBy(2))
-                    .until(
-                            () ->
-                                    refusal(producer, "T-many", LARGE_BYTES) == null
-                                            && areAllLater(oldest(consumer), before));
+                    .until(() ->
+                            refusal(producer, "T-many", LARGE_BYTES) == null
+                                    && areAllLater(oldest(consumer), before));
             for (QueueRef queue : before.keySet()) {
                 // Retention may delete more messages between the offset request and the pull.
                 await().until(

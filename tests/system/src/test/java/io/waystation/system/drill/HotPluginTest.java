@@ -217,20 +217,18 @@ final class HotPluginTest {
                             ProducerOptions.group("P").timeoutMs(PlannedLoad.SEND_TIMEOUT_MS));
             Thread load =
                     Thread.ofPlatform()
-                            .start(
-                                    () -> {
-                                        for (int i = 0; !ended.get(); i++) {
-                                            String body = "message " + i;
-                                            try {
-                                                producer.send(
-                                                        Message.of(topic, body)
-                                                                .withOrderingKey("key"));
-                                                acknowledged.add(body);
-                                            } catch (WaystationException e) {
-                                                failures.add(e);
-                                            }
-                                        }
-                                    });
+                            .start(() -> {
+                                for (int i = 0; !ended.get(); i++) {
+                                    String body = "message " + i;
+                                    try {
+                                        producer.send(
+                                                Message.of(topic, body).withOrderingKey("key"));
+                                        acknowledged.add(body);
+                                    } catch (WaystationException e) {
+                                        failures.add(e);
+                                    }
+                                }
+                            });
             try {
                 change.apply();
             } finally {
@@ -301,13 +299,10 @@ final class HotPluginTest {
 
     private void awaitLoaders(String className, int max) {
         for (NodeStatus node : cluster.status().nodes()) {
-            await().untilAsserted(
-                            () -> {
-                                long loaders = loadersOf(className, node);
-                                assertTrue(
-                                        loaders >= 1 && loaders <= max,
-                                        () -> node.node() + ": " + loaders);
-                            });
+            await().untilAsserted(() -> {
+                long loaders = loadersOf(className, node);
+                assertTrue(loaders >= 1 && loaders <= max, () -> node.node() + ": " + loaders);
+            });
         }
     }
 

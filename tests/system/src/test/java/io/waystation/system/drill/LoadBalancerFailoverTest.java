@@ -171,20 +171,16 @@ final class LoadBalancerFailoverTest {
         String suffix = " " + ++round;
         for (DefaultClients each : clients) {
             each.senders()
-                    .forEach(
-                            (name, sender) ->
-                                    unsent.put(
-                                            name + suffix,
-                                            () -> sender.apply(TOPIC, name + suffix)));
+                    .forEach((name, sender) ->
+                            unsent.put(name + suffix, () -> sender.apply(TOPIC, name + suffix)));
         }
         Set<String> bodies = Set.copyOf(unsent.keySet());
         Awaitility.await()
                 .atMost(limit)
-                .untilAsserted(
-                        () -> {
-                            unsent.values().removeIf(LoadBalancerFailoverTest::succeeds);
-                            assertEquals(Set.of(), unsent.keySet());
-                        });
+                .untilAsserted(() -> {
+                    unsent.values().removeIf(LoadBalancerFailoverTest::succeeds);
+                    assertEquals(Set.of(), unsent.keySet());
+                });
         return bodies;
     }
 

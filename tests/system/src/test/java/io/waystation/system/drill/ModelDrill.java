@@ -92,16 +92,15 @@ public final class ModelDrill {
         try (Waystation own = Waystation.connect(ClientOptions.of(server.nameServer()))) {
             List<QueueRef> queues = createTopicAndGroup(own);
             List<ModelSender> senders = new ArrayList<>();
-            clients.forEach(
-                    (version, client) ->
-                            senders.add(
-                                    new ModelSender(
-                                            version,
-                                            client,
-                                            queues,
-                                            random(random.nextLong()),
-                                            ledger,
-                                            expectations)));
+            clients.forEach((version, client) ->
+                    senders.add(
+                            new ModelSender(
+                                    version,
+                                    client,
+                                    queues,
+                                    random(random.nextLong()),
+                                    ledger,
+                                    expectations)));
             ModelConsumer consumer =
                     new ModelConsumer(
                             own.popConsumer(
@@ -159,13 +158,12 @@ public final class ModelDrill {
     }
 
     private void checkOffsets(Puller puller) {
-        offsets.forEach(
-                (queue, offset) -> {
-                    long found = PlannedLoad.retry(() -> puller.committed(queue)).orElse(-1);
-                    if (found != offset) {
-                        violations.add(queue + " committed at " + offset + ", is at " + found);
-                    }
-                });
+        offsets.forEach((queue, offset) -> {
+            long found = PlannedLoad.retry(() -> puller.committed(queue)).orElse(-1);
+            if (found != offset) {
+                violations.add(queue + " committed at " + offset + ", is at " + found);
+            }
+        });
     }
 
     /** Kills the server with SIGKILL while all clients run concurrently, and restarts it. */

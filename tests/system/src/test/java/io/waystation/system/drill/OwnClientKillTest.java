@@ -78,7 +78,7 @@ final class OwnClientKillTest {
 
     private void sendMany(Producer producer, AtomicBoolean ended) {
         for (int i = 0; !ended.get(); i++) {
-            var unused =
+            var _ =
                     producer.sendAsync(Message.of(TOPIC, "many " + i))
                             .whenComplete((receipt, failure) -> record(receipt, failure));
         }
@@ -136,19 +136,17 @@ final class OwnClientKillTest {
                 at = result.nextOffset();
             }
         }
-        receipts.forEach(
-                (id, receipt) ->
-                        assertEquals(
-                                id,
-                                idsByLocation.get(receipt.queue() + "@" + receipt.offset()),
-                                () -> "acknowledged, and not there: " + receipt));
+        receipts.forEach((id, receipt) ->
+                assertEquals(
+                        id,
+                        idsByLocation.get(receipt.queue() + "@" + receipt.offset()),
+                        () -> "acknowledged, and not there: " + receipt));
         Set<String> duplicates = new HashSet<>();
         copies.forEach((id, count) -> duplicates.addAll(count > 1 ? Set.of(id) : Set.of()));
-        duplicates.forEach(
-                id ->
-                        assertTrue(
-                                receipts.get(id) == null || receipts.get(id).resent(),
-                                () -> "stored twice, and not sent again: " + id));
+        duplicates.forEach(id ->
+                assertTrue(
+                        receipts.get(id) == null || receipts.get(id).resent(),
+                        () -> "stored twice, and not sent again: " + id));
         // After duplicates from retries are removed, the stored order must equal the send order.
         assertEquals(
                 ordered, storedOrder.stream().filter(receipts::containsKey).distinct().toList());

@@ -27,10 +27,8 @@ record ProbeLog(Path file, String version, String topic) {
      * consumer has received all messages acknowledged by then.
      */
     void awaitDelivery(long afterMs) throws IOException {
-        await().until(
-                        () ->
-                                !times("sent", afterMs).isEmpty()
-                                        && !times("ordered-sent", afterMs).isEmpty());
+        await().until(() ->
+                !times("sent", afterMs).isEmpty() && !times("ordered-sent", afterMs).isEmpty());
         Map<String, Long> sent = new HashMap<>(events("sent"));
         sent.putAll(events("ordered-sent"));
         await().until(() -> events("received").keySet().containsAll(sent.keySet()));

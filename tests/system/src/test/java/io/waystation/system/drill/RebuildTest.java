@@ -174,11 +174,10 @@ final class RebuildTest {
         Puller puller = client.puller("Readers");
         List<SendReceipt> lost = new ArrayList<>(receipts);
         await().atMost(TIMEOUT)
-                .untilAsserted(
-                        () -> {
-                            lost.removeIf(receipt -> isReadable(puller, receipt));
-                            assertEquals(List.of(), lost);
-                        });
+                .untilAsserted(() -> {
+                    lost.removeIf(receipt -> isReadable(puller, receipt));
+                    assertEquals(List.of(), lost);
+                });
     }
 
     private static boolean isReadable(Puller puller, SendReceipt receipt) {

@@ -87,7 +87,7 @@ final class SitePairingTest {
             String tail = west.query(NODE, "quarantine", "list").at("/0/id").asText();
             // Repeat the command as a dry run until it succeeds, which happens once this site can
             // reach the group's master.
-            JsonNode unused = west.query(NODE, "quarantine", "republish", tail, "--dry-run");
+            JsonNode _ = west.query(NODE, "quarantine", "republish", tail, "--dry-run");
             String first = west.run(NODE, "quarantine", "republish", tail).toString();
             assertTrue(first.contains("not due yet"), first);
             try (RocketClient client = ClientVersion.V5_5_0.connect(east.cluster().nameServers())) {

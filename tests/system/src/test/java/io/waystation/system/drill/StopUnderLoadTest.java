@@ -27,12 +27,11 @@ final class StopUnderLoadTest {
             server.start();
             KillDrill drill = new KillDrill(server, 3, () -> assertPortsAreClosed(server));
             Report report =
-                    drill.during(
-                            () -> {
-                                drill.awaitAcknowledged(ACKNOWLEDGED);
-                                drill.stopAndRestart();
-                                drill.awaitAcknowledged(ACKNOWLEDGED);
-                            });
+                    drill.during(() -> {
+                        drill.awaitAcknowledged(ACKNOWLEDGED);
+                        drill.stopAndRestart();
+                        drill.awaitAcknowledged(ACKNOWLEDGED);
+                    });
             assertEquals(List.of(), report.violations(), server::logTail);
         }
     }

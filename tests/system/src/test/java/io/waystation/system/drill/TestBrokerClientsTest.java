@@ -44,7 +44,7 @@ final class TestBrokerClientsTest {
             for (ClientVersion version : Set.of(ClientVersion.V4_9_8, ClientVersion.V5_5_0)) {
                 try (DefaultClients clients = new DefaultClients(version, broker.nameServers())) {
                     send(clients, "orders", "before");
-                    String unused = broker.killMaster();
+                    String _ = broker.killMaster();
                     long killedNs = System.nanoTime();
 
                     Awaitility.await()
@@ -93,7 +93,7 @@ final class TestBrokerClientsTest {
         try (TestBroker broker =
                 TestBroker.start(TestBrokerOptions.nodes(1).definitions(definitions))) {
             for (String body : new String[] {"earlier", "later"}) {
-                String unused = post(broker, "messages?orderingKey=k", body);
+                String _ = post(broker, "messages?orderingKey=k", body);
                 String received =
                         post(
                                 broker,

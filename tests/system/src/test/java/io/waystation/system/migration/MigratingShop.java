@@ -73,7 +73,7 @@ final class MigratingShop implements AutoCloseable {
         this.user = user;
         this.hasDefaults = hasDefaults;
         if (!hasDefaults) {
-            var unused =
+            var _ =
                     rebalancer.scheduleWithFixedDelay(
                             () -> consumers.forEach(PushConsumer::rebalance),
                             1,
@@ -88,22 +88,19 @@ final class MigratingShop implements AutoCloseable {
         consumerClients.put(nameServers, client);
         List<PushConsumer> started =
                 ScopedValue.where(RocketClient.DEFAULT_TIMING, hasDefaults)
-                        .call(
-                                () ->
-                                        List.of(
-                                                client.pushConsumer(
-                                                        options(PUSH).retriedAtMost(1),
-                                                        this::receiveWithRetry),
-                                                client.pushConsumer(
-                                                        options(ORDERED).inOrder(),
-                                                        this::receiveInOrder),
-                                                client.pushConsumer(
-                                                        options(BROADCAST).toEveryMember(),
-                                                        message -> receive(BROADCAST, message)),
-                                                client.pushConsumer(
-                                                        options(TRANSACTIONAL),
-                                                        message ->
-                                                                receive(TRANSACTIONAL, message))));
+                        .call(() ->
+                                List.of(
+                                        client.pushConsumer(
+                                                options(PUSH).retriedAtMost(1),
+                                                this::receiveWithRetry),
+                                        client.pushConsumer(
+                                                options(ORDERED).inOrder(), this::receiveInOrder),
+                                        client.pushConsumer(
+                                                options(BROADCAST).toEveryMember(),
+                                                message -> receive(BROADCAST, message)),
+                                        client.pushConsumer(
+                                                options(TRANSACTIONAL),
+                                                message -> receive(TRANSACTIONAL, message))));
         consumers.addAll(started);
         return started;
     }
@@ -189,7 +186,7 @@ final class MigratingShop implements AutoCloseable {
     }
 
     private void keepSending(String topic, Function<Outgoing, Sent> send) {
-        var unused =
+        var _ =
                 senders.scheduleWithFixedDelay(
                         () -> sendNext(topic, send), 0, 200, TimeUnit.MILLISECONDS);
     }

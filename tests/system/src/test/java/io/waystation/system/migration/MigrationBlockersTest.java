@@ -179,13 +179,12 @@ final class MigrationBlockersTest {
                 migration.start("--adopt=broker.delay.levels").requireSuccess(), "are saved");
         assertContains(savedSettings(), LEVELS);
         migration.node.cluster().restart("n1", TestCluster.LIMIT);
-        await(
-                () ->
-                        assertFalse(
-                                migration
-                                        .start("--dry-run")
-                                        .requireSuccess()
-                                        .contains("messageDelayLevel")));
+        await(() ->
+                assertFalse(
+                        migration
+                                .start("--dry-run")
+                                .requireSuccess()
+                                .contains("messageDelayLevel")));
     }
 
     /** Release 1.0.0 switched topics without start offsets for some groups. */
@@ -408,17 +407,15 @@ final class MigrationBlockersTest {
     }
 
     private void awaitJoined(String group) {
-        await(
-                () -> {
-                    JsonNode clients = migration.status().path("clients");
-                    assertTrue(
-                            clients.valueStream()
-                                    .anyMatch(
-                                            each ->
-                                                    each.path("group").asText().equals(group)
-                                                            && each.path("joined").asBoolean()),
-                            clients::toString);
-                });
+        await(() -> {
+            JsonNode clients = migration.status().path("clients");
+            assertTrue(
+                    clients.valueStream()
+                            .anyMatch(each ->
+                                    each.path("group").asText().equals(group)
+                                            && each.path("joined").asBoolean()),
+                    clients::toString);
+        });
     }
 
     /** Returns the reasons by name. */
@@ -427,11 +424,8 @@ final class MigrationBlockersTest {
             Map<String, String> blockers = new TreeMap<>();
             admin.get("/migration/finish")
                     .path("blockers")
-                    .forEach(
-                            each ->
-                                    blockers.put(
-                                            each.path("name").asText(),
-                                            each.path("reason").asText()));
+                    .forEach(each ->
+                            blockers.put(each.path("name").asText(), each.path("reason").asText()));
             return blockers;
         }
     }

@@ -68,23 +68,15 @@ final class MigrationCountTest {
             flink.commit(queues(CLICKS, THERE).getFirst(), 0);
 
             migration.whenPossible("switch", "*");
-            TOPICS.forEach(
-                    topic ->
-                            await(
-                                    () ->
-                                            assertEquals(
-                                                    HERE,
-                                                    send(
-                                                            producer,
-                                                            topic,
-                                                            1,
-                                                            UnaryOperator.identity()))));
+            TOPICS.forEach(topic ->
+                    await(() ->
+                            assertEquals(
+                                    HERE, send(producer, topic, 1, UnaryOperator.identity()))));
             assertContains(migration.migrate("finish").err(), "clicks (flink: ");
-            await(
-                    () -> {
-                        poll(flink);
-                        assertEquals("SETTLED", migration.topic(CLICKS).path("stage").asText());
-                    });
+            await(() -> {
+                poll(flink);
+                assertEquals("SETTLED", migration.topic(CLICKS).path("stage").asText());
+            });
 
             await(() -> assertShare(HERE));
             deliverALateMessage();
@@ -103,12 +95,11 @@ final class MigrationCountTest {
             flink.close();
             TOPICS.forEach(topic -> send(producer, topic, 100, UnaryOperator.identity()));
             LiteConsumer rediscovered = client.assigned("flink", queues(CLICKS, HERE), "*");
-            await(
-                    () -> {
-                        poll(rediscovered);
-                        Map.of("billing", ORDERS, "audit", ORDERS, "cache", PRICES, "flink", CLICKS)
-                                .forEach(this::assertReceived);
-                    });
+            await(() -> {
+                poll(rediscovered);
+                Map.of("billing", ORDERS, "audit", ORDERS, "cache", PRICES, "flink", CLICKS)
+                        .forEach(this::assertReceived);
+            });
         }
     }
 
@@ -189,11 +180,10 @@ final class MigrationCountTest {
             assertEquals(
                     THERE, send(old.producer("forgotten"), ORDERS, 1, UnaryOperator.identity()));
         }
-        await(
-                () -> {
-                    billing.forEach(PushConsumer::rebalance);
-                    assertReceived("billing", ORDERS);
-                });
+        await(() -> {
+            billing.forEach(PushConsumer::rebalance);
+            assertReceived("billing", ORDERS);
+        });
     }
 
     private void assertReceived(String group, String topic) {

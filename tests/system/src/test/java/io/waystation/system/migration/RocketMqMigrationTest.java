@@ -449,13 +449,10 @@ final class RocketMqMigrationTest {
         await(
                 "sends to " + broker,
                 () ->
-                        TOPICS.forEach(
-                                topic ->
-                                        assertTrue(
-                                                shop.writesTo
-                                                        .getOrDefault(topic, "")
-                                                        .startsWith(broker),
-                                                topic)));
+                        TOPICS.forEach(topic ->
+                                assertTrue(
+                                        shop.writesTo.getOrDefault(topic, "").startsWith(broker),
+                                        topic)));
     }
 
     private void awaitDelivery() {
@@ -487,10 +484,9 @@ final class RocketMqMigrationTest {
     private long clients(String kind, boolean joined) {
         return status().path("clients")
                 .valueStream()
-                .filter(
-                        each ->
-                                each.path("kind").asText().equals(kind)
-                                        && each.path("joined").asBoolean() == joined)
+                .filter(each ->
+                        each.path("kind").asText().equals(kind)
+                                && each.path("joined").asBoolean() == joined)
                 .count();
     }
 

@@ -111,11 +111,10 @@ final class SmallMigration implements AutoCloseable {
     }
 
     void awaitStage(String topic, String stage) {
-        await(
-                () -> {
-                    JsonNode state = topic(topic);
-                    assertEquals(stage, state.path("stage").asText(), state::toString);
-                });
+        await(() -> {
+            JsonNode state = topic(topic);
+            assertEquals(stage, state.path("stage").asText(), state::toString);
+        });
     }
 
     static void assertContains(String text, String part) {

@@ -91,10 +91,8 @@ class MonitoredNodeTest {
         assertTrue(metrics.contains("jvm_memory_used_bytes"), metrics);
         assertFalse(
                 metrics.lines()
-                        .anyMatch(
-                                line ->
-                                        line.contains("orders")
-                                                && !line.startsWith("waystation_storage_")),
+                        .anyMatch(line ->
+                                line.contains("orders") && !line.startsWith("waystation_storage_")),
                 "only the storage metrics, whose number is limited, name topics");
         String manual = Files.readString(Locations.root().resolve("docs/reference/metrics.md"));
         Pattern.compile("# TYPE (waystation_\\w+)")
@@ -242,11 +240,8 @@ class MonitoredNodeTest {
                                 query.replace("$instance", ".+").replace("$__rate_interval", "1m"),
                                 StandardCharsets.UTF_8);
                 await().alias(query)
-                        .until(
-                                () ->
-                                        !prometheus("query?query=" + encoded)
-                                                .at("/data/result")
-                                                .isEmpty());
+                        .until(() ->
+                                !prometheus("query?query=" + encoded).at("/data/result").isEmpty());
             }
         } finally {
             prometheus.destroyForcibly().waitFor();

@@ -227,21 +227,15 @@ final class AccessControlTest extends ClientTest {
         PushConsumer consumer =
                 connect(version, Identity.withCredentials(keys))
                         .pushConsumer(PushOptions.of(group, topic), received::add);
-        await().until(
-                        () ->
-                                command("access-control")
-                                        .contains(
-                                                "client user "
-                                                        + name
-                                                        + " lacks SUB on consumer group "
-                                                        + group));
+        await().until(() ->
+                command("access-control")
+                        .contains("client user " + name + " lacks SUB on consumer group " + group));
         assertEquals(0, received.size());
         assertTrue(command("change", name, "--group", group + "=SUB").contains(group + "=SUB"));
-        await().until(
-                        () -> {
-                            consumer.rebalance();
-                            return !received.isEmpty();
-                        });
+        await().until(() -> {
+            consumer.rebalance();
+            return !received.isEmpty();
+        });
         assertFalse(command("list").contains(Credentials.read(keys).secretKey()));
     }
 

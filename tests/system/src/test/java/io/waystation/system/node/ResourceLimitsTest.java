@@ -269,16 +269,12 @@ final class ResourceLimitsTest extends ClientTest {
     private void awaitSpareJournalFile() {
         Path journal =
                 server().directory().resolve("data/groups/" + server().brokerName() + "/journal");
-        await().until(
-                        () -> {
-                            try (Stream<Path> files = Files.list(journal)) {
-                                return files.map(file -> file.getFileName().toString())
-                                        .anyMatch(
-                                                name ->
-                                                        name.startsWith("spare")
-                                                                && !name.endsWith(".tmp"));
-                            }
-                        });
+        await().until(() -> {
+            try (Stream<Path> files = Files.list(journal)) {
+                return files.map(file -> file.getFileName().toString())
+                        .anyMatch(name -> name.startsWith("spare") && !name.endsWith(".tmp"));
+            }
+        });
     }
 
     private RawConnection.Response send(RawConnection connection, int queueId) {

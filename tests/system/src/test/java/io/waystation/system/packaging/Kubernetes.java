@@ -93,11 +93,8 @@ final class Kubernetes implements AutoCloseable {
                 .pollInSameThread()
                 .atMost(Duration.ofMinutes(10))
                 .pollInterval(Duration.ofSeconds(3))
-                .untilAsserted(
-                        () ->
-                                run(
-                                        "{ " + script + "; } || { kubectl get pods; false; }",
-                                        arguments));
+                .untilAsserted(() ->
+                        run("{ " + script + "; } || { kubectl get pods; false; }", arguments));
     }
 
     /** Loads an image, and returns the directory of the chart that it contains. */

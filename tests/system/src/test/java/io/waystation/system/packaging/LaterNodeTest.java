@@ -29,20 +29,18 @@ final class LaterNodeTest {
             pods.exec("host1", "waystation send greetings hello --timeout 120");
 
             start(pods, "host4", InstallGuide.block("later-settings"));
-            pods.await(
-                    () ->
-                            pods.exec(
-                                            "host1",
-                                            "waystation broker-group add-replica orders n4 && echo"
-                                                    + " added || true")
-                                    .endsWith("added"));
-            pods.await(
-                    () ->
-                            pods.exec(
-                                            "host4",
-                                            "waystation broker-group hand-over orders n4 && echo"
-                                                    + " master || true")
-                                    .endsWith("master"));
+            pods.await(() ->
+                    pods.exec(
+                                    "host1",
+                                    "waystation broker-group add-replica orders n4 && echo"
+                                            + " added || true")
+                            .endsWith("added"));
+            pods.await(() ->
+                    pods.exec(
+                                    "host4",
+                                    "waystation broker-group hand-over orders n4 && echo"
+                                            + " master || true")
+                            .endsWith("master"));
             assertEquals(
                     "hello",
                     pods.exec(

@@ -228,16 +228,15 @@ class PackagesTest {
                 ip -n host3 route add local 10.77.1.3 dev eth0
                 """);
         return Stream.of("host1", "host2", "host3")
-                .map(
-                        host ->
-                                system.within(
-                                        "ip",
-                                        "netns",
-                                        "exec",
-                                        host,
-                                        "env",
-                                        "--chdir=/srv",
-                                        "WAYSTATION_HOME=/srv/" + host))
+                .map(host ->
+                        system.within(
+                                "ip",
+                                "netns",
+                                "exec",
+                                host,
+                                "env",
+                                "--chdir=/srv",
+                                "WAYSTATION_HOME=/srv/" + host))
                 .toList();
     }
 

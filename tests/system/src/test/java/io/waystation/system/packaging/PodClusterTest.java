@@ -78,14 +78,13 @@ final class PodClusterTest {
             // The set-up is the last part of a start that meets the outdated records.
             pods.await(() -> pods.output(name).contains("to lead to this node"));
         }
-        pods.await(
-                () -> {
-                    // Monitoring makes the nodes connect to each other by the outdated records.
-                    for (String name : NAMES) {
-                        pods.exec(name, READ_STATE);
-                    }
-                    return System.nanoTime() - dueNs > 0;
-                });
+        pods.await(() -> {
+            // Monitoring makes the nodes connect to each other by the outdated records.
+            for (String name : NAMES) {
+                pods.exec(name, READ_STATE);
+            }
+            return System.nanoTime() - dueNs > 0;
+        });
         pods.network().updateRecords();
     }
 
@@ -93,15 +92,13 @@ final class PodClusterTest {
         long startNs = System.nanoTime();
         Map<String, JsonNode> states = new TreeMap<>();
         try {
-            pods.await(
-                    () -> {
-                        for (String name : NAMES) {
-                            states.put(
-                                    name, new ObjectMapper().readTree(pods.exec(name, READ_STATE)));
-                        }
-                        return states.values().stream().allMatch(PodClusterTest::isRecovered)
-                                && pods.areHealthy(NAMES);
-                    });
+            pods.await(() -> {
+                for (String name : NAMES) {
+                    states.put(name, new ObjectMapper().readTree(pods.exec(name, READ_STATE)));
+                }
+                return states.values().stream().allMatch(PodClusterTest::isRecovered)
+                        && pods.areHealthy(NAMES);
+            });
         } catch (ConditionTimeoutException e) {
             throw new AssertionError("Round " + round + " did not recover: " + states, e);
         }

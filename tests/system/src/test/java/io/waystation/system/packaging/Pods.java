@@ -136,11 +136,9 @@ final class Pods implements AutoCloseable {
                                         home(name),
                                         network.hostsFile(),
                                         directory));
-        mounts.forEach(
-                (path, source) ->
-                        script.append(
-                                "mkdir -p %1$s; mount --bind -o ro %2$s %1$s\n"
-                                        .formatted(path, source)));
+        mounts.forEach((path, source) ->
+                script.append(
+                        "mkdir -p %1$s; mount --bind -o ro %2$s %1$s\n".formatted(path, source)));
         return script.toString();
     }
 
@@ -149,11 +147,9 @@ final class Pods implements AutoCloseable {
         Awaitility.await()
                 .atMost(Duration.ofMinutes(6))
                 .pollInterval(Duration.ofSeconds(2))
-                .failFast(
-                        () ->
-                                running.forEach(
-                                        (name, pod) ->
-                                                assertTrue(pod.isAlive(), () -> output(name))))
+                .failFast(() ->
+                        running.forEach(
+                                (name, pod) -> assertTrue(pod.isAlive(), () -> output(name))))
                 .until(condition);
     }
 

@@ -125,12 +125,11 @@ final class LitePullTest extends BrokerTest {
     private static List<Received> seekAndPoll(
             LiteConsumer consumer, Consumer<LiteConsumer> seek, int count) {
         List<Received> all = new ArrayList<>();
-        await().until(
-                        () -> {
-                            seek.accept(consumer);
-                            all.addAll(consumer.poll(SEEK_TIMEOUT_MS));
-                            return !all.isEmpty();
-                        });
+        await().until(() -> {
+            seek.accept(consumer);
+            all.addAll(consumer.poll(SEEK_TIMEOUT_MS));
+            return !all.isEmpty();
+        });
         all.addAll(poll(consumer, count - all.size()));
         return all;
     }
@@ -140,11 +139,10 @@ final class LitePullTest extends BrokerTest {
      */
     private static List<Received> poll(LiteConsumer consumer, int count) {
         List<Received> all = new ArrayList<>();
-        await().until(
-                        () -> {
-                            all.addAll(consumer.poll(POLL_MS));
-                            return all.size() >= count;
-                        });
+        await().until(() -> {
+            all.addAll(consumer.poll(POLL_MS));
+            return all.size() >= count;
+        });
         return all;
     }
 }

@@ -104,11 +104,10 @@ final class MqadminTest extends BrokerTest {
                     mqadmin(client, "wipeWritePerm", "-b", server().brokerName()),
                     "wipe write",
                     "OK");
-            await().until(
-                            () ->
-                                    mqadmin(client, "topicRoute", "-t", topic)
-                                            .replace(" ", "")
-                                            .contains("\"perm\":4"));
+            await().until(() ->
+                    mqadmin(client, "topicRoute", "-t", topic)
+                            .replace(" ", "")
+                            .contains("\"perm\":4"));
         } finally {
             assertPrints(
                     mqadmin(client, "addWritePerm", "-b", server().brokerName()),
@@ -275,13 +274,11 @@ final class MqadminTest extends BrokerTest {
         // A 5.x consumer starts consuming before it starts tracing.
         String id = producer.send(Outgoing.of(topic, "traced")).msgId();
         await().until(() -> received.contains("traced"));
-        await().until(
-                        () -> {
-                            String trace = mqadmin(client, "queryMsgTraceById", "-i", id);
-                            // The producer's group contains the consumer's name too.
-                            return trace.contains("Pub")
-                                    && trace.matches("(?s).*Sub +" + group + " .*");
-                        });
+        await().until(() -> {
+            String trace = mqadmin(client, "queryMsgTraceById", "-i", id);
+            // The producer's group contains the consumer's name too.
+            return trace.contains("Pub") && trace.matches("(?s).*Sub +" + group + " .*");
+        });
         assertTrue(mqadmin(client, "topicRoute", "-t", TRACE_TOPIC).contains("readQueueNums"));
     }
 

@@ -105,12 +105,11 @@ final class OrderlyTest extends BrokerTest {
      */
     private static void awaitShared(List<QueueRef> queues, PushConsumer one, PushConsumer two) {
         await().pollInterval(REBALANCE_INTERVAL)
-                .until(
-                        () -> {
-                            one.rebalance();
-                            two.rebalance();
-                            return areShared(queues, one, two);
-                        });
+                .until(() -> {
+                    one.rebalance();
+                    two.rebalance();
+                    return areShared(queues, one, two);
+                });
     }
 
     private boolean isNumber(String body) {

@@ -168,10 +168,8 @@ final class OwnClientTest extends BrokerTest {
         // It takes the queues one by one, so it also has half of them on the way to all.
         await().until(() -> other.assigned().size() == QUEUES);
         Consumer consumer = own.consumer(options(), message -> mine.add(message.text()));
-        await().until(
-                        () ->
-                                queues(consumer) == QUEUES / 2
-                                        && other.assigned().size() == QUEUES / 2);
+        await().until(() ->
+                queues(consumer) == QUEUES / 2 && other.assigned().size() == QUEUES / 2);
         Set<String> sent = send(own, 200);
         await().until(() -> mine.size() + others.size() >= sent.size());
         Set<String> all = new HashSet<>(mine);
@@ -348,13 +346,12 @@ final class OwnClientTest extends BrokerTest {
     private static Map<String, PoppedMessage> pop(
             PopConsumer consumer, Collection<String> expected) {
         Map<String, PoppedMessage> popped = new HashMap<>();
-        await().until(
-                        () -> {
-                            for (PoppedMessage it : consumer.pop(7, 1_000)) {
-                                assertNull(popped.put(it.message().text(), it), "twice: " + it);
-                            }
-                            return popped.keySet().containsAll(expected);
-                        });
+        await().until(() -> {
+            for (PoppedMessage it : consumer.pop(7, 1_000)) {
+                assertNull(popped.put(it.message().text(), it), "twice: " + it);
+            }
+            return popped.keySet().containsAll(expected);
+        });
         return popped;
     }
 
@@ -451,9 +448,8 @@ final class OwnClientTest extends BrokerTest {
     private long lag(Waystation client) {
         return client.admin().progress(group).entrySet().stream()
                 .filter(entry -> entry.getKey().topic().equals(topic))
-                .mapToLong(
-                        entry ->
-                                entry.getValue().brokerOffset() - entry.getValue().consumerOffset())
+                .mapToLong(entry ->
+                        entry.getValue().brokerOffset() - entry.getValue().consumerOffset())
                 .sum();
     }
 }

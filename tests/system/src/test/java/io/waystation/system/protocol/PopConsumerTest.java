@@ -87,12 +87,9 @@ final class PopConsumerTest extends BrokerTest {
                         + (ServerKind.chosen() == ServerKind.WAYSTATION ? "+" : "_")
                         + topic;
         await().ignoreExceptions()
-                .until(
-                        () ->
-                                retries.queues(retryTopic).stream()
-                                                .mapToLong(retries::committed)
-                                                .sum()
-                                        == 1);
+                .until(() ->
+                        retries.queues(retryTopic).stream().mapToLong(retries::committed).sum()
+                                == 1);
     }
 
     @EachPopClient
@@ -167,11 +164,10 @@ final class PopConsumerTest extends BrokerTest {
 
     private void awaitBothServed(RocketClient client) {
         Producer producer = client.producer("P-early" + group);
-        await().until(
-                        () -> {
-                            producer.send(Outgoing.of(topic, "early " + System.nanoTime()));
-                            return !first.isEmpty() && !second.isEmpty();
-                        });
+        await().until(() -> {
+            producer.send(Outgoing.of(topic, "early " + System.nanoTime()));
+            return !first.isEmpty() && !second.isEmpty();
+        });
     }
 
     /**
@@ -180,13 +176,10 @@ final class PopConsumerTest extends BrokerTest {
      */
     private void awaitAcknowledged(RocketClient client) {
         PullConsumer tool = client.pullConsumer(group);
-        await().until(
-                        () ->
-                                tool.queues(topic).stream()
-                                        .allMatch(
-                                                queue ->
-                                                        Math.max(0, tool.committed(queue))
-                                                                == tool.maxOffset(queue)));
+        await().until(() ->
+                tool.queues(topic).stream()
+                        .allMatch(queue ->
+                                Math.max(0, tool.committed(queue)) == tool.maxOffset(queue)));
     }
 
     private long committed(RocketClient client) {

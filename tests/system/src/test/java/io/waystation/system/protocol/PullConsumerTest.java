@@ -128,10 +128,8 @@ final class PullConsumerTest extends BrokerTest {
     private PullConsumer readable(RocketClient client, QueueRef queue, int count) {
         PullConsumer consumer = client.pullConsumer(group);
         await().ignoreExceptions()
-                .until(
-                        () ->
-                                !consumer.queues(topic).isEmpty()
-                                        && consumer.maxOffset(queue) >= count);
+                .until(() ->
+                        !consumer.queues(topic).isEmpty() && consumer.maxOffset(queue) >= count);
         return consumer;
     }
 
@@ -145,11 +143,10 @@ final class PullConsumerTest extends BrokerTest {
             return;
         }
         await().ignoreExceptions()
-                .until(
-                        () -> {
-                            consumer.commit(queue, offset);
-                            return true;
-                        });
+                .until(() -> {
+                    consumer.commit(queue, offset);
+                    return true;
+                });
     }
 
     private static List<Received> pullAll(

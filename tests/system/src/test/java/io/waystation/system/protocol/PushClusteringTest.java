@@ -177,11 +177,10 @@ final class PushClusteringTest extends BrokerTest {
         Set<String> bodies = new HashSet<>();
         IntStream.range(0, COUNT)
                 .mapToObj(i -> prefix + " " + i)
-                .forEach(
-                        body -> {
-                            producer.send(Outgoing.of(topic, body));
-                            bodies.add(body);
-                        });
+                .forEach(body -> {
+                    producer.send(Outgoing.of(topic, body));
+                    bodies.add(body);
+                });
         return bodies;
     }
 
@@ -193,12 +192,11 @@ final class PushClusteringTest extends BrokerTest {
     }
 
     private void awaitReceived(Set<String> bodies) {
-        await().until(
-                        () -> {
-                            Set<String> all = bodies(first);
-                            all.addAll(bodies(second));
-                            return all.containsAll(bodies);
-                        });
+        await().until(() -> {
+            Set<String> all = bodies(first);
+            all.addAll(bodies(second));
+            return all.containsAll(bodies);
+        });
     }
 
     private static void awaitShared(List<QueueRef> queues, PushConsumer one, PushConsumer two) {

@@ -37,10 +37,9 @@ final class RequestReplyTest extends BrokerTest {
         killServerUnderClients();
         // Until the clients have reconnected, each request waits for its full timeout and fails.
         await().ignoreExceptions()
-                .until(
-                        () ->
-                                one.request(Outgoing.of(topic, "4"), RETRY_TIMEOUT_MS)
-                                        .equals("answer to 4"));
+                .until(() ->
+                        one.request(Outgoing.of(topic, "4"), RETRY_TIMEOUT_MS)
+                                .equals("answer to 4"));
     }
 
     @EachClient

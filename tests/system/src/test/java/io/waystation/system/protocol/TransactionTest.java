@@ -133,10 +133,9 @@ final class TransactionTest extends BrokerTest {
         TransactionProducer producer = producer(client, Outcome.UNKNOWN);
         send(producer, "unknown in " + topic, Outcome.UNKNOWN);
         await().ignoreExceptions()
-                .until(
-                        () ->
-                                Reading.bodies(Reading.topic(client, DISCARDED_TOPIC, 1))
-                                        .contains("unknown in " + topic));
+                .until(() ->
+                        Reading.bodies(Reading.topic(client, DISCARDED_TOPIC, 1))
+                                .contains("unknown in " + topic));
         await().until(() -> checked.size() >= CHECKS_MAX);
         assertEquals(CHECKS_MAX, checked.size());
     }

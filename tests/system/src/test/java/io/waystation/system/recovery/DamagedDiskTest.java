@@ -155,10 +155,9 @@ final class DamagedDiskTest {
                 "a new message on " + node,
                 () ->
                         nodes.cluster().status().replicas(GROUP).stream()
-                                .anyMatch(
-                                        replica ->
-                                                replica.node().equals(node)
-                                                        && replica.committed() > before));
+                                .anyMatch(replica ->
+                                        replica.node().equals(node)
+                                                && replica.committed() > before));
     }
 
     private static Path groups(TestCluster nodes, String node) {

@@ -116,12 +116,11 @@ final class FailingMasterTest {
                 long endNs = System.nanoTime() + OVERLOAD.toNanos();
                 for (int i = 0; i < OVERLOAD_SENDERS; i++) {
                     String topic = i % 8 == 0 ? LIMITED_TOPIC : TOPIC;
-                    senders.execute(
-                            () -> {
-                                while (System.nanoTime() - endNs < 0) {
-                                    (sends(producer, topic) ? accepted : failed).incrementAndGet();
-                                }
-                            });
+                    senders.execute(() -> {
+                        while (System.nanoTime() - endNs < 0) {
+                            (sends(producer, topic) ? accepted : failed).incrementAndGet();
+                        }
+                    });
                 }
             }
             System.out.println("overload: " + accepted + " sends accepted, " + failed + " failed");
@@ -142,7 +141,7 @@ final class FailingMasterTest {
 
     private static boolean sends(Producer producer, String topic) {
         try {
-            var unused = producer.send(Outgoing.of(topic, "order"));
+            var _ = producer.send(Outgoing.of(topic, "order"));
             return true;
         } catch (ClientFailure failure) {
             return false;

@@ -132,22 +132,20 @@ final class LostQuorumTest {
             nodes.cluster().start(List.of(SURVIVOR), LIMIT);
 
             eventually()
-                    .until(
-                            () ->
-                                    nodes.execute(SURVIVOR, "cluster", "check")
-                                            .out()
-                                            .contains("returned with data"));
+                    .until(() ->
+                            nodes.execute(SURVIVOR, "cluster", "check")
+                                    .out()
+                                    .contains("returned with data"));
             awaitComplete(nodes);
             send(nodes, "after");
             Set<String> quarantined = quarantined(nodes, "n2");
             eventually()
-                    .untilAsserted(
-                            () -> {
-                                Set<String> found = read(nodes);
-                                assertTrue(found.containsAll(before));
-                                found.addAll(quarantined);
-                                assertEquals(sent, found);
-                            });
+                    .untilAsserted(() -> {
+                        Set<String> found = read(nodes);
+                        assertTrue(found.containsAll(before));
+                        found.addAll(quarantined);
+                        assertEquals(sent, found);
+                    });
         }
     }
 
@@ -184,33 +182,26 @@ final class LostQuorumTest {
      */
     private static void awaitComplete(TestCluster nodes) {
         eventually()
-                .untilAsserted(
-                        () -> {
-                            JsonNode groups = nodes.query(SURVIVOR, "broker-group", "list");
-                            assertEquals(
-                                    STRATEGIES,
-                                    Set.copyOf(groups.findValuesAsText("strategy")),
-                                    groups::toString);
-                            groups.forEach(
-                                    group ->
-                                            assertEquals(
-                                                    3,
-                                                    group.path("inSync").size(),
-                                                    groups::toString));
-                            assertEquals(
-                                    List.of("true", "true", "true"),
-                                    nodes.query(SURVIVOR, "voter", "list")
-                                            .findValuesAsText("votes"));
-                        });
+                .untilAsserted(() -> {
+                    JsonNode groups = nodes.query(SURVIVOR, "broker-group", "list");
+                    assertEquals(
+                            STRATEGIES,
+                            Set.copyOf(groups.findValuesAsText("strategy")),
+                            groups::toString);
+                    groups.forEach(group ->
+                            assertEquals(3, group.path("inSync").size(), groups::toString));
+                    assertEquals(
+                            List.of("true", "true", "true"),
+                            nodes.query(SURVIVOR, "voter", "list").findValuesAsText("votes"));
+                });
     }
 
     private static void awaitMasters(TestCluster nodes) {
         eventually()
-                .until(
-                        () ->
-                                LOST.containsAll(
-                                        nodes.query("n2", "broker-group", "list")
-                                                .findValuesAsText("master")));
+                .until(() ->
+                        LOST.containsAll(
+                                nodes.query("n2", "broker-group", "list")
+                                        .findValuesAsText("master")));
     }
 
     private static Outcome recover(TestCluster nodes, String... options) throws Exception {
@@ -233,21 +224,17 @@ final class LostQuorumTest {
             Awaitility.await()
                     .atMost(LIMIT)
                     .pollInterval(Duration.ofMillis(1))
-                    .until(
-                            () -> {
-                                String body = prefix + " " + receipts.size();
-                                receipts.add(producer.send(Message.of(TOPIC, body)));
-                                sent.add(body);
-                                return receipts.size() >= COUNT
-                                        && receipts.stream()
-                                                        .map(
-                                                                receipt ->
-                                                                        receipt.queue()
-                                                                                .brokerName())
-                                                        .distinct()
-                                                        .count()
-                                                == STRATEGIES.size();
-                            });
+                    .until(() -> {
+                        String body = prefix + " " + receipts.size();
+                        receipts.add(producer.send(Message.of(TOPIC, body)));
+                        sent.add(body);
+                        return receipts.size() >= COUNT
+                                && receipts.stream()
+                                                .map(receipt -> receipt.queue().brokerName())
+                                                .distinct()
+                                                .count()
+                                        == STRATEGIES.size();
+                    });
         }
         return receipts;
     }

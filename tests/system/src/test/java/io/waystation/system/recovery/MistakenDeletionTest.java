@@ -49,11 +49,8 @@ final class MistakenDeletionTest extends ClientTest {
         mqadmin(tool, "deleteSubGroup", "-c", "DefaultCluster", "-g", group, "-r", "true");
         mqadmin(tool, "deleteTopic", "-c", "DefaultCluster", "-t", topic);
         killServer();
-        await().until(
-                        () ->
-                                CommandLine.runOnNode(server().directory(), "undelete", "topic")
-                                                .code()
-                                        == 0);
+        await().until(() ->
+                CommandLine.runOnNode(server().directory(), "undelete", "topic").code() == 0);
 
         undelete("topic", topic);
         undelete("group", group);

@@ -27,10 +27,9 @@ final class BaselineTest {
 
     static Stream<Arguments> modules() {
         return Stream.of(Released.values())
-                .flatMap(
-                        release ->
-                                JavaApi.modules(release).stream()
-                                        .map(module -> Arguments.of(release, module)));
+                .flatMap(release ->
+                        JavaApi.modules(release).stream()
+                                .map(module -> Arguments.of(release, module)));
     }
 
     @ParameterizedTest
@@ -102,20 +101,16 @@ final class BaselineTest {
     private static List<String> breaks(Set<String> released, Set<String> current) {
         Stream<String> removed =
                 released.stream()
-                        .filter(
-                                line ->
-                                        !current.contains(line)
-                                                && !current.contains(
-                                                        line.replace(JavaApi.ABSTRACT, ": ")))
+                        .filter(line ->
+                                !current.contains(line)
+                                        && !current.contains(line.replace(JavaApi.ABSTRACT, ": ")))
                         .map(line -> "removed " + line);
         Stream<String> added =
                 current.stream()
                         .filter(line -> line.contains(JavaApi.ABSTRACT) && !released.contains(line))
-                        .filter(
-                                line ->
-                                        released.contains(
-                                                line.substring(0, line.indexOf(':'))
-                                                        + JavaApi.EXTENSIBLE))
+                        .filter(line ->
+                                released.contains(
+                                        line.substring(0, line.indexOf(':')) + JavaApi.EXTENSIBLE))
                         .map(line -> "added " + line);
         return Stream.concat(removed.sorted(), added.sorted()).toList();
     }

@@ -55,10 +55,8 @@ final class ConfiguredNames {
         Stream<String> declared =
                 type.methods().stream()
                         .filter(method -> method.flags().has(AccessFlag.PUBLIC))
-                        .map(
-                                method ->
-                                        method.methodName()
-                                                + method.methodTypeSymbol().displayDescriptor())
+                        .map(method ->
+                                method.methodName() + method.methodTypeSymbol().displayDescriptor())
                         .filter(method -> method.startsWith("set"));
         String parent = type.superclass().orElseThrow().asInternalName();
         return Stream.concat(declared, setters(jar, parent).stream()).toList();

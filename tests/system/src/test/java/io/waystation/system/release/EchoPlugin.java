@@ -47,11 +47,8 @@ final class EchoPlugin {
         run("jar", "-cfm", jar, manifest, "-C", build, "echo");
         api.upload("/cluster-plugins", Files.readAllBytes(jar));
         Deployment.eventually()
-                .until(
-                        () ->
-                                api.get("/cluster-plugins")
-                                        .findValuesAsText("state")
-                                        .contains("DONE"));
+                .until(() ->
+                        api.get("/cluster-plugins").findValuesAsText("state").contains("DONE"));
     }
 
     private static void run(String tool, Object... arguments) {

@@ -191,29 +191,24 @@ record Fixture(Released release, String name) {
                 // master, so request an unclean election. Retry until there is a master, because
                 // the request can race with an automatic election.
                 Deployment.eventually()
-                        .until(
-                                () ->
-                                        nodes.cluster()
-                                                        .status()
-                                                        .master(Deployment.GROUP)
-                                                        .isPresent()
-                                                || api.post(
-                                                                "/broker-groups/g1/unclean-election",
-                                                                Map.of("node", Deployment.FIRST))
-                                                        .isObject());
+                        .until(() ->
+                                nodes.cluster().status().master(Deployment.GROUP).isPresent()
+                                        || api.post(
+                                                        "/broker-groups/g1/unclean-election",
+                                                        Map.of("node", Deployment.FIRST))
+                                                .isObject());
             }
             nodes.cluster().awaitInSync(Deployment.TIMEOUT);
             expected.responses()
-                    .forEach(
-                            (path, recorded) -> {
-                                // New records push the recorded ones off the audit log's first
-                                // page.
-                                JsonNode actual =
-                                        api.get(path.equals("/audit") ? "/audit?limit=1000" : path);
-                                assertTrue(
-                                        contains(actual, recorded),
-                                        () -> path + ": " + actual + " lacks " + recorded);
-                            });
+                    .forEach((path, recorded) -> {
+                        // New records push the recorded ones off the audit log's first
+                        // page.
+                        JsonNode actual =
+                                api.get(path.equals("/audit") ? "/audit?limit=1000" : path);
+                        assertTrue(
+                                contains(actual, recorded),
+                                () -> path + ": " + actual + " lacks " + recorded);
+                    });
             if (name.equals(GROUPS)) {
                 verifyGroups(nodes, api, client, expected.data());
                 return;
@@ -319,9 +314,8 @@ record Fixture(Released release, String name) {
     static boolean contains(JsonNode actual, JsonNode recorded) {
         if (recorded.isArray()) {
             return recorded.valueStream()
-                    .allMatch(
-                            element ->
-                                    actual.valueStream().anyMatch(each -> contains(each, element)));
+                    .allMatch(element ->
+                            actual.valueStream().anyMatch(each -> contains(each, element)));
         }
         return recorded.isObject()
                 ? recorded.propertyStream()

@@ -88,13 +88,12 @@ final class JavaApi {
                                     entry.getName().replace(".class", "").replace('/', '.'));
                     if (isPublic(type)) {
                         facts(type)
-                                .forEach(
-                                        fact ->
-                                                lines.add(
-                                                        (type.getName() + fact)
-                                                                .replaceAll(
-                                                                        "io\\.waystation\\.|java\\.lang\\.",
-                                                                        "")));
+                                .forEach(fact ->
+                                        lines.add(
+                                                (type.getName() + fact)
+                                                        .replaceAll(
+                                                                "io\\.waystation\\.|java\\.lang\\.",
+                                                                "")));
                     }
                 }
             }
@@ -120,13 +119,8 @@ final class JavaApi {
                 .forEach(name -> facts.add(": is " + name));
         Stream.of(type.getDeclaredConstructors())
                 .filter(JavaApi::isApi)
-                .forEach(
-                        constructor ->
-                                facts.add(
-                                        ": "
-                                                + signature(
-                                                        constructor,
-                                                        constructor.toGenericString())));
+                .forEach(constructor ->
+                        facts.add(": " + signature(constructor, constructor.toGenericString())));
         if (type.isRecord()) {
             Constructor<?> canonical =
                     type.getDeclaredConstructor(

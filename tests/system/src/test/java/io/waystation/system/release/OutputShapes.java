@@ -243,14 +243,10 @@ final class OutputShapes {
             add("POST /session $", api.signIn());
             api.get("/openapi.json")
                     .path("paths")
-                    .forEachEntry(
-                            (path, methods) ->
-                                    methods.fieldNames()
-                                            .forEachRemaining(
-                                                    method ->
-                                                            lines.add(
-                                                                    "route " + path + " "
-                                                                            + method)));
+                    .forEachEntry((path, methods) ->
+                            methods.fieldNames()
+                                    .forEachRemaining(
+                                            method -> lines.add("route " + path + " " + method)));
             select(nodes, PATHS, CLUSTER_PATHS)
                     .forEach(path -> add("GET " + path + " $", api.get(path)));
             if (withWrites) {
@@ -323,9 +319,8 @@ final class OutputShapes {
         } else if (value.isArray()) {
             value.forEach(element -> add(path + "[]", element));
         } else {
-            value.forEachEntry(
-                    (name, field) ->
-                            add(path + "." + name.replaceAll("^n?[0-9]+$", "<node>"), field));
+            value.forEachEntry((name, field) ->
+                    add(path + "." + name.replaceAll("^n?[0-9]+$", "<node>"), field));
         }
     }
 }

@@ -234,10 +234,8 @@ final class ReleasedDataTest {
                             "--home=" + nodes.cluster().home(Deployment.FIRST));
             assertEquals(0, restore.code(), restore::toString);
             Deployment.eventually()
-                    .until(
-                            () ->
-                                    nodes.run("cluster", "restore", "--status", "--json")
-                                            .contains("DONE"));
+                    .until(() ->
+                            nodes.run("cluster", "restore", "--status", "--json").contains("DONE"));
 
             expected.data().verify(client);
             fixture.verifyRestored(nodes, api, expected);
@@ -286,10 +284,8 @@ final class ReleasedDataTest {
         // Retry the comparison. Metrics and history are sampled periodically, so some expected
         // output lines appear only after a while.
         Deployment.eventually()
-                .untilAsserted(
-                        () ->
-                                assertEquals(
-                                        List.of(), first.reread(fixture, nodes).missingOf(golden)));
+                .untilAsserted(() ->
+                        assertEquals(List.of(), first.reread(fixture, nodes).missingOf(golden)));
     }
 
     /**
@@ -329,15 +325,13 @@ final class ReleasedDataTest {
 
             nodes.finalizeUpgrade(Deployment.FIRST);
             Deployment.eventually()
-                    .untilAsserted(
-                            () -> {
-                                JsonNode status = api.get("/cluster");
-                                assertEquals(
-                                        Set.of(FeatureLevel.LATEST.toString()),
-                                        Set.copyOf(status.findValuesAsText("featureLevel")));
-                                assertEquals(
-                                        1, Set.copyOf(status.findValuesAsText("clusterId")).size());
-                            });
+                    .untilAsserted(() -> {
+                        JsonNode status = api.get("/cluster");
+                        assertEquals(
+                                Set.of(FeatureLevel.LATEST.toString()),
+                                Set.copyOf(status.findValuesAsText("featureLevel")));
+                        assertEquals(1, Set.copyOf(status.findValuesAsText("clusterId")).size());
+                    });
             assertTrue(api.get("/audit").findValuesAsText("action").contains("FINALIZE_UPGRADE"));
         }
     }

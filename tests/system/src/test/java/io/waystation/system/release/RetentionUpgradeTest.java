@@ -124,20 +124,19 @@ final class RetentionUpgradeTest {
         nodes.assertNothingWasUndecodable();
         for (String node : nodes.nodes()) {
             Deployment.eventually()
-                    .untilAsserted(
-                            () ->
-                                    assertEquals(
-                                            Set.of("168"),
-                                            Set.copyOf(
-                                                    TestCluster.JSON
-                                                            .readTree(
-                                                                    nodes.runAt(
-                                                                            node,
-                                                                            "settings",
-                                                                            "show",
-                                                                            HOURS,
-                                                                            "--json"))
-                                                            .findValuesAsText("effective"))));
+                    .untilAsserted(() ->
+                            assertEquals(
+                                    Set.of("168"),
+                                    Set.copyOf(
+                                            TestCluster.JSON
+                                                    .readTree(
+                                                            nodes.runAt(
+                                                                    node,
+                                                                    "settings",
+                                                                    "show",
+                                                                    HOURS,
+                                                                    "--json"))
+                                                    .findValuesAsText("effective"))));
         }
 
         // Only the limit has kept the backlog: on request, the default deletes it.

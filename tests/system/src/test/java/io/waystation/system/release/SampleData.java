@@ -54,12 +54,8 @@ record SampleData(String name, List<String> messages, long dueMs, String recallH
         for (String topic : List.of("Orders", "Timers", "Payments", "Jobs")) {
             client.admin().putTopic(new TopicConfig(name + topic, 2, 2, 6, false));
             Deployment.eventually()
-                    .untilAsserted(
-                            () ->
-                                    assertFalse(
-                                            client.puller("Reader")
-                                                    .queues(name + topic)
-                                                    .isEmpty()));
+                    .untilAsserted(() ->
+                            assertFalse(client.puller("Reader").queues(name + topic).isEmpty()));
         }
         try (Producer producer = client.producer(options("Writer"))) {
             for (int i = 0; i < MESSAGES; i++) {
@@ -97,24 +93,20 @@ record SampleData(String name, List<String> messages, long dueMs, String recallH
 
     void verify(Waystation client) {
         Deployment.eventually()
-                .untilAsserted(
-                        () -> {
-                            assertEquals(messages, describe(client, name));
-                            assertEquals(
-                                    "订单 7",
-                                    client.admin()
-                                            .messagesByKey(name + "Orders", "key7", BATCH)
-                                            .getFirst()
-                                            .text());
-                            assertEquals(
-                                    OptionalLong.of(COMMITTED_OFFSET),
-                                    client.puller(name + "Billing")
-                                            .committed(
-                                                    read(client, name + "Orders")
-                                                            .getFirst()
-                                                            .queue()));
-                            assertEquals(Set.of(), bodies(client, name + "Payments"));
-                        });
+                .untilAsserted(() -> {
+                    assertEquals(messages, describe(client, name));
+                    assertEquals(
+                            "订单 7",
+                            client.admin()
+                                    .messagesByKey(name + "Orders", "key7", BATCH)
+                                    .getFirst()
+                                    .text());
+                    assertEquals(
+                            OptionalLong.of(COMMITTED_OFFSET),
+                            client.puller(name + "Billing")
+                                    .committed(read(client, name + "Orders").getFirst().queue()));
+                    assertEquals(Set.of(), bodies(client, name + "Payments"));
+                });
         Assumptions.assumingThat(becomesDue(), () -> verifyDeliveries(client));
         try (Producer producer = client.producer(options("Writer"))) {
             producer.recall(recallHandle);
@@ -135,11 +127,10 @@ record SampleData(String name, List<String> messages, long dueMs, String recallH
         try (TransactionalProducer _ = payments(client, name, TransactionOutcome.COMMIT);
                 PopConsumer jobs = jobs(client, name, Duration.ofHours(1))) {
             Deployment.eventually()
-                    .untilAsserted(
-                            () -> {
-                                assertEquals(Set.of("near"), bodies(client, name + "Timers"));
-                                assertEquals(Set.of("half"), bodies(client, name + "Payments"));
-                            });
+                    .untilAsserted(() -> {
+                        assertEquals(Set.of("near"), bodies(client, name + "Timers"));
+                        assertEquals(Set.of("half"), bodies(client, name + "Payments"));
+                    });
             List<PoppedMessage> again = pop(jobs);
             assertEquals(List.of("open"), again.stream().map(job -> job.message().text()).toList());
             jobs.acknowledge(again);
@@ -182,21 +173,20 @@ record SampleData(String name, List<String> messages, long dueMs, String recallH
 
     private static List<String> describe(Waystation client, String name) {
         return read(client, name + "Orders").stream()
-                .map(
-                        each ->
-                                Arrays.asList(
-                                                each.queue().brokerName(),
-                                                each.queue().queueId(),
-                                                each.offset(),
-                                                each.id(),
-                                                each.brokerMessageId(),
-                                                each.bornAtMs(),
-                                                each.storedAtMs(),
-                                                each.tag(),
-                                                each.keys(),
-                                                each.property("region"),
-                                                each.text())
-                                        .toString())
+                .map(each ->
+                        Arrays.asList(
+                                        each.queue().brokerName(),
+                                        each.queue().queueId(),
+                                        each.offset(),
+                                        each.id(),
+                                        each.brokerMessageId(),
+                                        each.bornAtMs(),
+                                        each.storedAtMs(),
+                                        each.tag(),
+                                        each.keys(),
+                                        each.property("region"),
+                                        each.text())
+                                .toString())
                 .toList();
     }
 

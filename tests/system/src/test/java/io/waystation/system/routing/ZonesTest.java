@@ -225,20 +225,18 @@ final class ZonesTest {
         Map<String, String> writers = new HashMap<>();
         Map<String, String> readers = new HashMap<>();
         Map<String, String> groups = new HashMap<>();
-        producers.forEach(
-                (zone, producer) -> {
-                    for (int i = 0; i < ROUND; i++) {
-                        Sent local = send(producer, LOCAL, groups);
-                        writers.merge(zone, local.queue().broker(), ZonesTest::both);
-                        send(producer, OTHER, groups);
-                    }
-                });
+        producers.forEach((zone, producer) -> {
+            for (int i = 0; i < ROUND; i++) {
+                Sent local = send(producer, LOCAL, groups);
+                writers.merge(zone, local.queue().broker(), ZonesTest::both);
+                send(producer, OTHER, groups);
+            }
+        });
         Awaitility.await().atMost(ROUND_TIMEOUT).until(() -> areReceived(groups.keySet()));
         for (Map<String, Set<String>> received : List.of(pushReceivers, popReceivers)) {
-            groups.forEach(
-                    (body, group) ->
-                            received.getOrDefault(body, Set.of())
-                                    .forEach(zone -> readers.merge(group, zone, ZonesTest::both)));
+            groups.forEach((body, group) ->
+                    received.getOrDefault(body, Set.of())
+                            .forEach(zone -> readers.merge(group, zone, ZonesTest::both)));
         }
         return new Routing(writers, readers);
     }

@@ -53,11 +53,8 @@ final class RocketTlsClient {
             System.out.println(
                     "received "
                             + consumer.queues(topic).stream()
-                                    .mapToInt(
-                                            queue ->
-                                                    consumer.pull(queue, "*", 0, 10)
-                                                            .messages()
-                                                            .size())
+                                    .mapToInt(queue ->
+                                            consumer.pull(queue, "*", 0, 10).messages().size())
                                     .sum());
         } catch (RuntimeException e) {
             System.out.println("failed: " + e);

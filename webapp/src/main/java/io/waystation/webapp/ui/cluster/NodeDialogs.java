@@ -64,12 +64,10 @@ record NodeDialogs(ConsoleView view) {
         done.stream()
                 .filter(each -> !each.isPossible())
                 .findFirst()
-                .ifPresent(
-                        failed -> {
-                            throw new ManagementException(
-                                    Reason.FAILED,
-                                    Text.concat(failed.group(), ": ", failed.obstacle()));
-                        });
+                .ifPresent(failed -> {
+                    throw new ManagementException(
+                            Reason.FAILED, Text.concat(failed.group(), ": ", failed.obstacle()));
+                });
     }
 
     void balance() {
@@ -128,13 +126,12 @@ record NodeDialogs(ConsoleView view) {
     private Stream<String> effects(Node node) {
         try {
             return view.operator().feature(Nodes.class).previewRestart(node.id()).stream()
-                    .map(
-                            effect ->
-                                    view.getTranslation(
-                                            "restart." + effect.outcome(),
-                                            effect.group(),
-                                            node.id(),
-                                            effect.next()));
+                    .map(effect ->
+                            view.getTranslation(
+                                    "restart." + effect.outcome(),
+                                    effect.group(),
+                                    node.id(),
+                                    effect.next()));
         } catch (ManagementException e) {
             if (e.reason() != Reason.FAILED) {
                 throw e;

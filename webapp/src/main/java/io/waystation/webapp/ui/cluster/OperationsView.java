@@ -92,7 +92,7 @@ public final class OperationsView extends LiveView<List<Operation>> {
                 getTranslation("operations.cancel", ErrorMessages.translate(operation.title())),
                 getTranslation("operations.cancelHelp"),
                 () -> {
-                    Operation unused = operator().feature(Operations.class).cancel(operation.id());
+                    Operation _ = operator().feature(Operations.class).cancel(operation.id());
                     refresh();
                 });
     }

@@ -138,11 +138,10 @@ record PluginForms(ConsoleView view) {
                                 view.operator().feature(ClusterPlugins.class).node()));
         box.setId("only-this-node");
         onThisNode.setVisible(false);
-        box.addValueChangeListener(
-                event -> {
-                    onAllNodes.setVisible(!event.getValue());
-                    onThisNode.setVisible(event.getValue());
-                });
+        box.addValueChangeListener(event -> {
+            onAllNodes.setVisible(!event.getValue());
+            onThisNode.setVisible(event.getValue());
+        });
         return box;
     }
 

@@ -22,10 +22,9 @@ final class RoleChangeGrid extends DataGrid<RoleChange> {
         setAllRowsVisible(true);
         addColumn(RoleChangeGrid::at).setHeader(getTranslation("history.at"));
         addColumn(RoleChange::term).setHeader(getTranslation("brokerGroups.term"));
-        addColumn(
-                        change ->
-                                (change.before().isEmpty() ? "" : change.before() + " → ")
-                                        + orNone(change.master()))
+        addColumn(change ->
+                        (change.before().isEmpty() ? "" : change.before() + " → ")
+                                + orNone(change.master()))
                 .setHeader(getTranslation("overview.master"));
         addColumn(change -> getTranslation("history.cause." + change.reason()))
                 .setHeader(getTranslation("history.cause"));

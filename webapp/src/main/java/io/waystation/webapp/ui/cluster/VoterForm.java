@@ -45,16 +45,14 @@ record VoterForm(
         Paragraph previewText = new Paragraph(view.getTranslation("voters.choose"));
         previewText.setId("preview");
         previewText.addClassName("narrow");
-        nodes.addValueChangeListener(
-                event ->
-                        view.attempt(
-                                () ->
-                                        previewText.setText(
-                                                text(
-                                                        view,
-                                                        preview.apply(
-                                                                operator.feature(Voters.class),
-                                                                List.copyOf(event.getValue()))))));
+        nodes.addValueChangeListener(event ->
+                view.attempt(() ->
+                        previewText.setText(
+                                text(
+                                        view,
+                                        preview.apply(
+                                                operator.feature(Voters.class),
+                                                List.copyOf(event.getValue()))))));
         new Form(view, view.getTranslation("button." + action))
                 .with(nodes, previewText)
                 .open(

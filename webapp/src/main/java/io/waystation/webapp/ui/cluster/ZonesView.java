@@ -86,9 +86,8 @@ public final class ZonesView extends ConsoleView {
         traffic.stream()
                 .filter(rowFilter)
                 .filter(counted -> direction.apply(counted).all() > 0)
-                .forEach(
-                        counted ->
-                                byZone.merge(counted.zone(), direction.apply(counted), Share::and));
+                .forEach(counted ->
+                        byZone.merge(counted.zone(), direction.apply(counted), Share::and));
         String all =
                 byZone.values().stream().reduce(Share::and).map(ZonesView::percent).orElse("–");
         return byZone.size() < 2
@@ -127,7 +126,7 @@ public final class ZonesView extends ConsoleView {
                 .open(
                         "button.local-first",
                         () -> {
-                            Topic unused =
+                            Topic _ =
                                     operator().feature(Topics.class).localFirst(topic.name(), isOn);
                         });
     }

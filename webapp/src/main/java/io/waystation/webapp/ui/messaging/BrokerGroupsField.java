@@ -18,12 +18,10 @@ final class BrokerGroupsField extends CheckboxGroup<TopicHost> {
         setId("topic-groups");
         setLabel(getTranslation("topics.groups"));
         addThemeVariants(CheckboxGroupVariant.LUMO_VERTICAL);
-        setItemLabelGenerator(
-                host ->
-                        host.weakness().isEmpty()
-                                ? host.group()
-                                : getTranslation(
-                                        "topics.weakness." + host.weakness(), host.group()));
+        setItemLabelGenerator(host ->
+                host.weakness().isEmpty()
+                        ? host.group()
+                        : getTranslation("topics.weakness." + host.weakness(), host.group()));
         setItems(hosts);
         select(hosts.stream().filter(isSelected).toList());
     }

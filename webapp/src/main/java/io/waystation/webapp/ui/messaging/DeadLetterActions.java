@@ -91,15 +91,14 @@ final class DeadLetterActions {
         Checkbox box = new Checkbox(checked.contains(position));
         box.getElement().setAttribute("data-position", position);
         box.setAriaLabel(view.getTranslation("redelivery.select", position));
-        box.addValueChangeListener(
-                event -> {
-                    if (event.getValue()) {
-                        checked.add(position);
-                    } else {
-                        checked.remove(position);
-                    }
-                    updateLabel();
-                });
+        box.addValueChangeListener(event -> {
+            if (event.getValue()) {
+                checked.add(position);
+            } else {
+                checked.remove(position);
+            }
+            updateLabel();
+        });
         return box;
     }
 

@@ -65,13 +65,12 @@ public final class GroupView extends DetailView<GroupView.Data> {
     private final Span deadLetters = figures.figure("dead-letter-count", "groups.deadLetters");
     private final Charts charts = new Charts(Measure.BACKLOG, Measure.GROUP_OUT);
     private final Rows<QueueLag> queues =
-            new Rows<>(
-                    row ->
-                            row.progress().topic()
-                                    + " "
-                                    + row.progress().brokerGroup()
-                                    + "/"
-                                    + row.progress().queue());
+            new Rows<>(row ->
+                    row.progress().topic()
+                            + " "
+                            + row.progress().brokerGroup()
+                            + "/"
+                            + row.progress().queue());
     private final Rows<ConsumerGroups.Member> members = new Rows<>(ConsumerGroups.Member::clientId);
 
     private final QueueHeadGrid heads = new QueueHeadGrid(this);

@@ -53,10 +53,9 @@ final class JmsResults {
                                         : ConsoleView.abbreviate(message.preview()))
                 .setFlexGrow(3)
                 .setPartNameGenerator(_ -> "code");
-        grid.addSelectionListener(
-                event ->
-                        event.getFirstSelectedItem()
-                                .ifPresentOrElse(pane::show, () -> pane.setVisible(false)));
+        grid.addSelectionListener(event ->
+                event.getFirstSelectedItem()
+                        .ifPresentOrElse(pane::show, () -> pane.setVisible(false)));
         results.add(grid, pane);
         results.addClassName("results");
         status.setId("page-status");

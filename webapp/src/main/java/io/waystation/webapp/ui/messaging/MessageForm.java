@@ -134,13 +134,11 @@ final class MessageForm {
                 .getValue()
                 .lines()
                 .filter(line -> !line.isBlank())
-                .forEach(
-                        line -> {
-                            int at = line.indexOf('=');
+                .forEach(line -> {
+                    int at = line.indexOf('=');
 
-                            parsed.put(
-                                    line.substring(0, at).strip(), line.substring(at + 1).strip());
-                        });
+                    parsed.put(line.substring(0, at).strip(), line.substring(at + 1).strip());
+                });
         priority.getOptionalValue()
                 .ifPresent(value -> parsed.put(MessageDraft.PRIORITY, value.toString()));
         return parsed;

@@ -80,19 +80,16 @@ final class MessagePane extends Div {
             section("jms.deadLetter", facts);
         }
         Map<String, String> headers = new LinkedHashMap<>(message.headers());
-        headers.replaceAll(
-                (name, value) ->
-                        TIMES.contains(name)
-                                ? Formats.preciseTime(Long.parseLong(value))
-                                : Formats.orNone(value));
+        headers.replaceAll((name, value) ->
+                TIMES.contains(name)
+                        ? Formats.preciseTime(Long.parseLong(value))
+                        : Formats.orNone(value));
         section("jms.headers", headers);
         Map<String, String> properties = new LinkedHashMap<>();
         message.properties()
-                .forEach(
-                        (name, value) ->
-                                properties.put(
-                                        name + " (" + message.propertyTypes().get(name) + ")",
-                                        value));
+                .forEach((name, value) ->
+                        properties.put(
+                                name + " (" + message.propertyTypes().get(name) + ")", value));
         section("jms.properties", properties);
         setVisible(true);
     }

@@ -64,14 +64,13 @@ final class MessageSearchForm extends Div {
         text.setErrorMessage(getTranslation("field.required"));
         to.setErrorMessage(getTranslation("messages.badRange"));
         configureMode();
-        topic.addValueChangeListener(
-                event -> {
-                    showFields();
-                    queue.setItems(List.of());
-                    if (!isRestoring && !topic().isEmpty() && view.attempt(search)) {
-                        view.attempt(() -> loadQueues(view.operator()));
-                    }
-                });
+        topic.addValueChangeListener(event -> {
+            showFields();
+            queue.setItems(List.of());
+            if (!isRestoring && !topic().isEmpty() && view.attempt(search)) {
+                view.attempt(() -> loadQueues(view.operator()));
+            }
+        });
         Button find = view.button("find", search);
         find.addThemeVariants(ButtonVariant.LUMO_PRIMARY);
         find.addClickShortcut(Key.ENTER)
@@ -96,12 +95,10 @@ final class MessageSearchForm extends Div {
         mode.setItems(Mode.values());
         mode.setItemLabelGenerator(each -> getTranslation("messages.by." + each));
         mode.setValue(Mode.NEWEST);
-        mode.addValueChangeListener(
-                event -> {
-                    showFields();
-                    text.setLabel(
-                            getTranslation(isScan() ? "messages.text" : "messages.by." + mode()));
-                });
+        mode.addValueChangeListener(event -> {
+            showFields();
+            text.setLabel(getTranslation(isScan() ? "messages.text" : "messages.by." + mode()));
+        });
     }
 
     private void showFields() {

@@ -118,12 +118,10 @@ public final class MessagesView extends ConsoleView implements AfterNavigationOb
 
     private void configureGrid() {
         grid.setId("messages");
-        grid.addComponentColumn(
-                        row ->
-                                row.resent()
-                                        ? Status.OK.badge(getTranslation("messages.isResent"))
-                                        : Status.WARNING.badge(
-                                                getTranslation("messages.isPending")))
+        grid.addComponentColumn(row ->
+                        row.resent()
+                                ? Status.OK.badge(getTranslation("messages.isResent"))
+                                : Status.WARNING.badge(getTranslation("messages.isPending")))
                 .setKey("state")
                 .setComparator(MessageSummary::resent)
                 .setWidth("7rem")
@@ -156,15 +154,12 @@ public final class MessagesView extends ConsoleView implements AfterNavigationOb
                                 .add(Messages.SEE_MESSAGES, "trace-message", this::trace),
                         row -> resend(load(row)))
                 .appendTo(grid, rows);
-        grid.addSelectionListener(
-                event -> {
-                    pane.setVisible(false);
-                    // The pane shows these, and the bodies need their room.
-                    details.forEach(
-                            column -> column.setVisible(event.getAllSelectedItems().isEmpty()));
-                    event.getFirstSelectedItem()
-                            .ifPresent(row -> attempt(() -> pane.show(load(row))));
-                });
+        grid.addSelectionListener(event -> {
+            pane.setVisible(false);
+            // The pane shows these, and the bodies need their room.
+            details.forEach(column -> column.setVisible(event.getAllSelectedItems().isEmpty()));
+            event.getFirstSelectedItem().ifPresent(row -> attempt(() -> pane.show(load(row))));
+        });
     }
 
     private Grid.Column<MessageSummary> column(
@@ -211,10 +206,8 @@ public final class MessagesView extends ConsoleView implements AfterNavigationOb
         // Only one of the two is attached, because their parts have the same ids.
         remove(
                 getChildren()
-                        .filter(
-                                child ->
-                                        child.hasClassName("results")
-                                                || child.hasClassName("pager"))
+                        .filter(child ->
+                                child.hasClassName("results") || child.hasClassName("pager"))
                         .toList());
         add(isJms ? jms.results : results, isJms ? jms.pager : pager);
         live.setVisible(!isJms);
@@ -351,16 +344,15 @@ public final class MessagesView extends ConsoleView implements AfterNavigationOb
                 MessagePage page =
                         operator.feature(MessageBrowser.class)
                                 .page(latest.query(), latest.cursor(), PAGE_SIZE);
-                Future<?> unused =
-                        ui.access(
-                                () -> {
-                                    if (isTailing && current.equals(selection)) {
-                                        showFirstPage(latest, page);
-                                    }
-                                });
+                Future<?> _ =
+                        ui.access(() -> {
+                            if (isTailing && current.equals(selection)) {
+                                showFirstPage(latest, page);
+                            }
+                        });
             }
         } catch (ManagementException e) {
-            Future<?> unused = ui.access(() -> status.setText(ErrorMessages.text(this, e)));
+            Future<?> _ = ui.access(() -> status.setText(ErrorMessages.text(this, e)));
         }
     }
 
@@ -421,11 +413,10 @@ public final class MessagesView extends ConsoleView implements AfterNavigationOb
 
     @Override
     public void afterNavigation(AfterNavigationEvent event) {
-        attempt(
-                () -> {
-                    form.restore(operator(), event.getLocation().getQueryParameters());
-                    refresh();
-                });
+        attempt(() -> {
+            form.restore(operator(), event.getLocation().getQueryParameters());
+            refresh();
+        });
     }
 
     @Override

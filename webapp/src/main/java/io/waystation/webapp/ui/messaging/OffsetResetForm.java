@@ -72,11 +72,10 @@ final class OffsetResetForm {
                                 Stream.of(OFFSET).filter(_ -> !queue.isEmpty()))
                         .toList());
         kind.setItemLabelGenerator(target -> view.getTranslation("groups.to." + target));
-        kind.addValueChangeListener(
-                event -> {
-                    time.setVisible(event.getValue().equals(ResetTarget.Kind.TIME.name()));
-                    offset.setVisible(event.getValue().equals(OFFSET));
-                });
+        kind.addValueChangeListener(event -> {
+            time.setVisible(event.getValue().equals(ResetTarget.Kind.TIME.name()));
+            offset.setVisible(event.getValue().equals(OFFSET));
+        });
         kind.setValue(ResetTarget.Kind.START.name());
         new Form(view, title)
                 .with(topic, kind, time, offset)
@@ -109,13 +108,10 @@ final class OffsetResetForm {
                                                 ResetTarget.Kind.valueOf(kind.getValue()),
                                                 time.epochMs()))
                                 .stream()
-                                .filter(
-                                        move ->
-                                                queue.isEmpty()
-                                                        || queue.equals(
-                                                                move.brokerGroup()
-                                                                        + "/"
-                                                                        + move.queue()))
+                                .filter(move ->
+                                        queue.isEmpty()
+                                                || queue.equals(
+                                                        move.brokerGroup() + "/" + move.queue()))
                                 .toList();
         String target =
                 time.isVisible()

@@ -27,21 +27,18 @@ final class PartialFiguresNotice extends Paragraph {
         addClassName("problem");
         setVisible(false);
         // The first tick comes too late for the first data.
-        addAttachListener(
-                _ -> {
-                    Operator operator = CurrentUser.operatorOrNull();
-                    if (operator != null) {
-                        read(operator).ifPresent(this::show);
-                    }
-                });
+        addAttachListener(_ -> {
+            Operator operator = CurrentUser.operatorOrNull();
+            if (operator != null) {
+                read(operator).ifPresent(this::show);
+            }
+        });
         Ticker.whileAttached(
                 this,
                 (ui, operator) ->
                         read(operator)
-                                .ifPresent(
-                                        groups ->
-                                                ui.accessLater(() -> show(groups), () -> {})
-                                                        .run()));
+                                .ifPresent(groups ->
+                                        ui.accessLater(() -> show(groups), () -> {}).run()));
     }
 
     private static Optional<List<String>> read(Operator operator) {

@@ -70,14 +70,13 @@ record PolicyDialogs(ConsoleView view) {
     private void save(String pattern, Map<String, TextField> fields) {
         Map<String, String> limits = new TreeMap<>();
         Map<String, String> stored = find(pattern).map(PolicyStatus::limits).orElse(Map.of());
-        fields.forEach(
-                (name, field) -> {
-                    // A limit that is left alone stays in force, also if it comes from a wider
-                    // policy.
-                    if (!field.getValue().equals(stored.getOrDefault(name, ""))) {
-                        limits.put(name, field.getValue());
-                    }
-                });
+        fields.forEach((name, field) -> {
+            // A limit that is left alone stays in force, also if it comes from a wider
+            // policy.
+            if (!field.getValue().equals(stored.getOrDefault(name, ""))) {
+                limits.put(name, field.getValue());
+            }
+        });
         RetentionEffect effect =
                 view.operator()
                         .feature(TopicRetentionActions.class)

@@ -46,12 +46,11 @@ record TopicGroupsForm(ConsoleView view, String topic) {
 
     private String describe(List<TopicMove> moves) {
         return moves.stream()
-                .map(
-                        move ->
-                                view.getTranslation(
-                                        "topics.move." + (move.isPossible() ? move.kind() : "WAIT"),
-                                        move.group(),
-                                        move.obstacle()))
+                .map(move ->
+                        view.getTranslation(
+                                "topics.move." + (move.isPossible() ? move.kind() : "WAIT"),
+                                move.group(),
+                                move.obstacle()))
                 .collect(Collectors.joining(" "));
     }
 }

@@ -33,13 +33,11 @@ final class TopicPicker extends ComboBox<String> {
     /** Loads the topics, and the JMS queues unless their broker group is unavailable. */
     void loadWithJms(Operator operator) {
         setLabel(getTranslation("messages.source"));
-        setItemLabelGenerator(
-                name ->
-                        JmsResults.isSource(name)
-                                ? getTranslation(
-                                        "messages.source." + name.split(":", 2)[0],
-                                        name.split(":", 2)[1])
-                                : name);
+        setItemLabelGenerator(name ->
+                JmsResults.isSource(name)
+                        ? getTranslation(
+                                "messages.source." + name.split(":", 2)[0], name.split(":", 2)[1])
+                        : name);
         setItems(Stream.concat(topics(operator), queues(operator)).toList());
     }
 

@@ -45,11 +45,10 @@ final class TraceDialog extends Dialog {
     private void configureChoice() {
         choice.setId("trace-choice");
         choice.setWidth("32rem");
-        choice.setItemLabelGenerator(
-                trace ->
-                        Formats.preciseTime(trace.events().getFirst().atMs())
-                                + " · "
-                                + ConsoleView.abbreviate(trace.id()));
+        choice.setItemLabelGenerator(trace ->
+                Formats.preciseTime(trace.events().getFirst().atMs())
+                        + " · "
+                        + ConsoleView.abbreviate(trace.id()));
         choice.addValueChangeListener(event -> choice.getOptionalValue().ifPresent(pane::show));
     }
 

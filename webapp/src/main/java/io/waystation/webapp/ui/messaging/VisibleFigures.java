@@ -88,7 +88,7 @@ final class VisibleFigures<T, F> implements DataGenerator<T> {
         } catch (ManagementException e) {
             LOG.debug("Failed to read traffic figures: {}", e.getMessage());
         }
-        Future<?> unused = ui.access(() -> update(latest));
+        Future<?> _ = ui.access(() -> update(latest));
     }
 
     @Override

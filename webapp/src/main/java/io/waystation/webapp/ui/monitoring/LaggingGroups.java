@@ -38,12 +38,8 @@ final class LaggingGroups extends DataGrid<LaggingGroups.Row> {
         return operator.feature(History.class).groupLoads().top().entrySet().stream()
                 .filter(group -> group.getValue().messages() > 0)
                 .limit(ROWS_MAX)
-                .map(
-                        group ->
-                                new Row(
-                                        group.getKey(),
-                                        group.getValue(),
-                                        lagMs(operator, group.getKey())))
+                .map(group ->
+                        new Row(group.getKey(), group.getValue(), lagMs(operator, group.getKey())))
                 .toList();
     }
 

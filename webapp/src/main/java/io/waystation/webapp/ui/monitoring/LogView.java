@@ -55,23 +55,21 @@ public final class LogView extends LiveView<LogView.Tail> {
         filter.setAriaLabel(getTranslation("log.filter"));
         filter.setClearButtonVisible(true);
         filter.setValueChangeMode(ValueChangeMode.LAZY);
-        filter.addValueChangeListener(
-                event -> {
-                    filterText = event.getValue();
-                    attempt(this::refresh);
-                });
+        filter.addValueChangeListener(event -> {
+            filterText = event.getValue();
+            attempt(this::refresh);
+        });
         file.setId("log-file");
         file.setAriaLabel(getTranslation("plugins.file"));
         file.addValueChangeListener(event -> offerLog());
         node.setId("node");
         node.setAriaLabel(getTranslation("rolling.node"));
-        node.addValueChangeListener(
-                event -> {
-                    if (event.isFromClient()) {
-                        select(event.getValue());
-                        attempt(this::refresh);
-                    }
-                });
+        node.addValueChangeListener(event -> {
+            if (event.isFromClient()) {
+                select(event.getValue());
+                attempt(this::refresh);
+            }
+        });
         addToBar(filter, node, file, export, threads, support);
         log.setId("log");
         Div scroller = new Div(log);

@@ -126,12 +126,11 @@ public final class SettingsView extends ConsoleView {
 
     @Override
     protected void reveal(String name) {
-        fields.forEach(
-                (setting, field) -> {
-                    if (setting.name().equals(name)) {
-                        field.focus();
-                    }
-                });
+        fields.forEach((setting, field) -> {
+            if (setting.name().equals(name)) {
+                field.focus();
+            }
+        });
     }
 
     @Override

@@ -58,11 +58,10 @@ public final class StorageView extends LiveView<StorageReport> {
         field.setAriaLabel(getTranslation("storage.name"));
         field.setPrefixComponent(VaadinIcon.SEARCH.create());
         field.setValueChangeMode(ValueChangeMode.LAZY);
-        field.addValueChangeListener(
-                event -> {
-                    namePart = event.getValue().strip();
-                    refresh();
-                });
+        field.addValueChangeListener(event -> {
+            namePart = event.getValue().strip();
+            refresh();
+        });
         return field;
     }
 

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -77,7 +78,7 @@ final class Canvas {
         root.getStyle().set("grid-template-columns", String.join(" ", columns));
         for (String key : Set.copyOf(elements.keySet())) {
             if (!drawn.contains(key)) {
-                elements.remove(key).removeFromParent();
+                Objects.requireNonNull(elements.remove(key)).removeFromParent();
             }
         }
         drawn.clear();

@@ -89,13 +89,12 @@ public final class Diagram {
                         .filter(site -> !site.equals(WITNESS))
                         .distinct()
                         .sorted()
-                        .map(
-                                site ->
-                                        new Site(
-                                                site,
-                                                site.equals(localSite),
-                                                machines(site, nodes),
-                                                List.of()))
+                        .map(site ->
+                                new Site(
+                                        site,
+                                        site.equals(localSite),
+                                        machines(site, nodes),
+                                        List.of()))
                         .toList(),
                 machines(WITNESS, nodes),
                 links);
@@ -113,15 +112,11 @@ public final class Diagram {
             return ofCluster(nodes, groups);
         }
         List<Site> detailed = new ArrayList<>(sites);
-        detailed.replaceAll(
-                site ->
-                        site.isLocal
-                                ? new Site(
-                                        site.name,
-                                        true,
-                                        nodes.stream().map(Machine::of).toList(),
-                                        groups)
-                                : site);
+        detailed.replaceAll(site ->
+                site.isLocal
+                        ? new Site(
+                                site.name, true, nodes.stream().map(Machine::of).toList(), groups)
+                        : site);
         return new Diagram(detailed, witnesses, links);
     }
 

@@ -37,13 +37,12 @@ record GroupRow(
     private void drawMasters() {
         site.machines().stream()
                 .filter(machine -> machine.mastered().contains(name))
-                .forEach(
-                        machine ->
-                                drawChip(
-                                        machine.name(),
-                                        Status.INFO,
-                                        texts.getTranslation("replica.MASTER"),
-                                        ""));
+                .forEach(machine ->
+                        drawChip(
+                                machine.name(),
+                                Status.INFO,
+                                texts.getTranslation("replica.MASTER"),
+                                ""));
     }
 
     private void drawReplicas(BrokerGroup group) {
@@ -69,11 +68,10 @@ record GroupRow(
                 drawChip(replica.node(), Status.of(replica), role, "");
             }
         }
-        master.ifPresent(
-                source -> {
-                    drawArrows(source, replicas, -1);
-                    drawArrows(source, replicas, 1);
-                });
+        master.ifPresent(source -> {
+            drawArrows(source, replicas, -1);
+            drawArrows(source, replicas, 1);
+        });
     }
 
     private void drawChip(String node, Status status, String role, String note) {

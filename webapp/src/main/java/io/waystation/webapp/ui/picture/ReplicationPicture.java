@@ -85,31 +85,26 @@ public final class ReplicationPicture extends Div {
                         .collect(
                                 Collectors.groupingBy(
                                         Machine::zone, LinkedHashMap::new, Collectors.toList()));
-        zones.forEach(
-                (zone, machines) -> {
-                    int zoneLeft = canvas.rightEdge();
-                    canvas.addColumn(GUTTER);
-                    for (Machine machine : machines) {
-                        centres.put(machine.name(), drawMachine(site, machine, bottom(diagram)));
-                        canvas.addColumn(GUTTER);
-                    }
-                    String key = "zone " + site.name() + " " + zone;
-                    Element box =
-                            canvas.box(
-                                    key,
-                                    "zone",
-                                    new Area(
-                                            ZONE_ROW,
-                                            zoneLeft,
-                                            bottom(diagram) + 1,
-                                            canvas.rightEdge()));
-                    canvas.text(
-                            box,
-                            "name of " + key,
-                            "label",
-                            getTranslation("picture.zone", zone.isEmpty() ? "?" : zone));
-                    canvas.addColumn(GUTTER);
-                });
+        zones.forEach((zone, machines) -> {
+            int zoneLeft = canvas.rightEdge();
+            canvas.addColumn(GUTTER);
+            for (Machine machine : machines) {
+                centres.put(machine.name(), drawMachine(site, machine, bottom(diagram)));
+                canvas.addColumn(GUTTER);
+            }
+            String key = "zone " + site.name() + " " + zone;
+            Element box =
+                    canvas.box(
+                            key,
+                            "zone",
+                            new Area(ZONE_ROW, zoneLeft, bottom(diagram) + 1, canvas.rightEdge()));
+            canvas.text(
+                    box,
+                    "name of " + key,
+                    "label",
+                    getTranslation("picture.zone", zone.isEmpty() ? "?" : zone));
+            canvas.addColumn(GUTTER);
+        });
         if (!site.name().isEmpty()) {
             drawFrame(diagram, site, left);
         }

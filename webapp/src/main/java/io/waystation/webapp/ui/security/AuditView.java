@@ -96,12 +96,11 @@ public final class AuditView extends ConsoleView {
                 operator()
                         .feature(AuditLog.class)
                         .firstBroken()
-                        .map(
-                                record ->
-                                        getTranslation(
-                                                "audit.broken",
-                                                Long.toString(record.number()),
-                                                record.node()))
+                        .map(record ->
+                                getTranslation(
+                                        "audit.broken",
+                                        Long.toString(record.number()),
+                                        record.node()))
                         .orElseGet(() -> getTranslation("audit.whole")));
     }
 
@@ -113,26 +112,19 @@ public final class AuditView extends ConsoleView {
         // Use the same end time for all page queries, so that new audit records do not shift the
         // pages.
         long nowMs = System.currentTimeMillis();
-        grid.setItems(
-                query ->
-                        audit
-                                .list(
-                                        filtered,
-                                        nowMs,
-                                        order(query),
-                                        query.getOffset(),
-                                        query.getLimit())
-                                .stream());
+        grid.setItems(query ->
+                audit
+                        .list(filtered, nowMs, order(query), query.getOffset(), query.getLimit())
+                        .stream());
     }
 
     private static AuditOrder order(Query<?, ?> query) {
         return query.getSortOrders().stream()
                 .findFirst()
-                .map(
-                        sort ->
-                                new AuditOrder(
-                                        Field.valueOf(sort.getSorted()),
-                                        sort.getDirection() == SortDirection.ASCENDING))
+                .map(sort ->
+                        new AuditOrder(
+                                Field.valueOf(sort.getSorted()),
+                                sort.getDirection() == SortDirection.ASCENDING))
                 .orElse(AuditOrder.NEWEST_FIRST);
     }
 }

@@ -87,11 +87,10 @@ public final class ClientUsersView extends ConsoleView {
         return user.administrator()
                 ? getTranslation("clientUsers.everything")
                 : permissions.entrySet().stream()
-                        .map(
-                                entry ->
-                                        entry.getKey()
-                                                + ": "
-                                                + getTranslation("permission." + entry.getValue()))
+                        .map(entry ->
+                                entry.getKey()
+                                        + ": "
+                                        + getTranslation("permission." + entry.getValue()))
                         .collect(Collectors.joining(", "));
     }
 
@@ -267,14 +266,12 @@ public final class ClientUsersView extends ConsoleView {
         return Stream.concat(
                 Stream.of(getTranslation("clientUsers.onHelp"), getTranslation(summaryKey)),
                 refused.stream()
-                        .map(
-                                client ->
-                                        "%s (%s): %s"
-                                                .formatted(
-                                                        client.id(),
-                                                        client.address(),
-                                                        ErrorMessages.translate(
-                                                                client.refusal()))));
+                        .map(client ->
+                                "%s (%s): %s"
+                                        .formatted(
+                                                client.id(),
+                                                client.address(),
+                                                ErrorMessages.translate(client.refusal()))));
     }
 
     @Override

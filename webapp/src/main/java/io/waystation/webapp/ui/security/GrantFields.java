@@ -39,12 +39,11 @@ final class GrantFields extends Div {
         limited.setVisible(!names.isEmpty());
         limited.setWidthFull();
         // Roles add up, so a built-in role that was left in place would undo the limit.
-        limited.addValueChangeListener(
-                event -> {
-                    if (event.getOldValue().isEmpty()) {
-                        role.clear();
-                    }
-                });
+        limited.addValueChangeListener(event -> {
+            if (event.getOldValue().isEmpty()) {
+                role.clear();
+            }
+        });
         add(role, limited);
     }
 

@@ -68,11 +68,10 @@ final class LdapFields extends Div {
     private void configureFields() {
         kind.setItems(Kind.values());
         kind.setItemLabelGenerator(each -> getTranslation("ldap.kind." + each));
-        kind.addValueChangeListener(
-                event -> {
-                    userAttribute.setPlaceholder(event.getValue().userAttribute());
-                    userFilter.setPlaceholder(event.getValue().userFilter());
-                });
+        kind.addValueChangeListener(event -> {
+            userAttribute.setPlaceholder(event.getValue().userAttribute());
+            userFilter.setPlaceholder(event.getValue().userFilter());
+        });
         servers.setPlaceholder("ldaps://ldap1.example.com");
         ca.setMaxRows(3);
         userBase.setPlaceholder("ou=people,dc=example,dc=com");

@@ -54,12 +54,11 @@ final class PermissionFields extends VerticalLayout {
         field.setId(id + "-" + index);
         field.setPlaceholder(getTranslation("clientUsers.name"));
         field.setValue(name);
-        field.addValueChangeListener(
-                event -> {
-                    if (index == lines.size() - 1) {
-                        addEmptyLine();
-                    }
-                });
+        field.addValueChangeListener(event -> {
+            if (index == lines.size() - 1) {
+                addEmptyLine();
+            }
+        });
         Select<String> choice = new Select<>();
         choice.setId(id + "-permission-" + index);
         choice.setItems(permissions);

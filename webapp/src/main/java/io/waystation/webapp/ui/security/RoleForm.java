@@ -39,10 +39,8 @@ final class RoleForm {
         groups = patterns("groups", "groups.title");
         readsBodies = checkbox("readsBodies");
         wholeCluster = checkbox("wholeCluster");
-        wholeCluster.addValueChangeListener(
-                event ->
-                        Stream.of(topics, groups)
-                                .forEach(each -> each.setEnabled(!event.getValue())));
+        wholeCluster.addValueChangeListener(event ->
+                Stream.of(topics, groups).forEach(each -> each.setEnabled(!event.getValue())));
     }
 
     private TextArea patterns(String field, String labelKey) {

@@ -122,10 +122,8 @@ public final class TlsView extends LiveView<TlsStatus> {
         List<String> states =
                 status.nodes().stream()
                         .filter(node -> !node.routeExchange().equals(RouteEncryption.NONE.label()))
-                        .map(
-                                node ->
-                                        getTranslation(
-                                                "tls.routes." + node.routeExchange(), node.node()))
+                        .map(node ->
+                                getTranslation("tls.routes." + node.routeExchange(), node.node()))
                         .toList();
         routes.setText(getTranslation("tls.routes", String.join("; ", states)));
         routes.setVisible(!states.isEmpty());

@@ -126,16 +126,15 @@ public final class GroupAlarms implements ReplicaAlarms {
         }
 
         private void clearIf(Predicate<Raised> condition) {
-            raised.forEach(
-                    (key, entry) -> {
-                        if (condition.test(entry) && raised.remove(key, entry)) {
-                            LOG.info(
-                                    "Group {}: alarm cleared: {} {}",
-                                    group,
-                                    entry.alarm.kind(),
-                                    entry.alarm.subject());
-                        }
-                    });
+            raised.forEach((key, entry) -> {
+                if (condition.test(entry) && raised.remove(key, entry)) {
+                    LOG.info(
+                            "Group {}: alarm cleared: {} {}",
+                            group,
+                            entry.alarm.kind(),
+                            entry.alarm.subject());
+                }
+            });
         }
     }
 }

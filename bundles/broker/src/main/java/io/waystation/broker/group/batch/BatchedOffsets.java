@@ -63,16 +63,14 @@ public final class BatchedOffsets {
         }
         long position = batch.nextPosition();
         ByteBuffer out = batch.beginEntry(EntryKind.CONSUMER_OFFSETS, EntryCodec.VERSION, length);
-        changed.forEach(
-                (group, groupOffsets) -> {
-                    EntryCodec.putText(out, group);
-                    out.putInt(groupOffsets.size());
-                    groupOffsets.forEach(
-                            (queue, offset) -> {
-                                out.putLong(queue).putLong(offset);
-                                overlay.putOffset(new QueueKey(group, queue), offset, position);
-                            });
-                });
+        changed.forEach((group, groupOffsets) -> {
+            EntryCodec.putText(out, group);
+            out.putInt(groupOffsets.size());
+            groupOffsets.forEach((queue, offset) -> {
+                out.putLong(queue).putLong(offset);
+                overlay.putOffset(new QueueKey(group, queue), offset, position);
+            });
+        });
         batch.endEntry();
         clear();
     }

@@ -39,27 +39,25 @@ public final class JmsEntries {
      */
     public static int lengthMax(StateChanges changes) {
         int[] length = {0};
-        changes.forEach(
-                (key, value) ->
-                        length[0] +=
-                                1
-                                        + Short.BYTES
-                                        + key.length
-                                        + Integer.BYTES
-                                        + (value == null ? 0 : value.length));
+        changes.forEach((key, value) ->
+                length[0] +=
+                        1
+                                + Short.BYTES
+                                + key.length
+                                + Integer.BYTES
+                                + (value == null ? 0 : value.length));
         return length[0];
     }
 
     public static void write(BatchBuilder batch, StateChanges changes, int lengthMax) {
         ByteBuffer out = batch.beginEntry(EntryKind.JMS_STATE, EntryCodec.VERSION, lengthMax);
-        changes.visit(
-                (key, value, isNew) -> {
-                    out.put(value == null ? DELETE : isNew ? INSERT : PUT);
-                    out.putShort((short) key.length).put(key);
-                    if (value != null) {
-                        out.putInt(value.length).put(value);
-                    }
-                });
+        changes.visit((key, value, isNew) -> {
+            out.put(value == null ? DELETE : isNew ? INSERT : PUT);
+            out.putShort((short) key.length).put(key);
+            if (value != null) {
+                out.putInt(value.length).put(value);
+            }
+        });
         batch.endEntry();
     }
 

@@ -73,11 +73,10 @@ public final class WatchedLog implements MessageLog {
         fsyncs.started.incrementAndGet();
         long startNs = clock.monotonicNs();
         try {
-            log.force(
-                    () -> {
-                        onFsynced(clock.monotonicNs() - startNs);
-                        durable.run();
-                    });
+            log.force(() -> {
+                onFsynced(clock.monotonicNs() - startNs);
+                durable.run();
+            });
         } catch (RuntimeException e) {
             // Count all fsyncs as completed, so that this failure is not also reported as a stalled
             // disk. A failed fsync stops the replica.

@@ -182,12 +182,11 @@ final class AttachedReplica implements AutoCloseable {
     Set<NodeId> holders(long index) {
         Set<NodeId> holders = new TreeSet<>(Set.of(context.node()));
         replica.followers()
-                .forEach(
-                        (node, confirmedIndex) -> {
-                            if (confirmedIndex >= index) {
-                                holders.add(node);
-                            }
-                        });
+                .forEach((node, confirmedIndex) -> {
+                    if (confirmedIndex >= index) {
+                        holders.add(node);
+                    }
+                });
         return holders;
     }
 

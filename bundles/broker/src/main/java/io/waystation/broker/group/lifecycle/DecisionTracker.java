@@ -25,6 +25,7 @@ import java.util.function.UnaryOperator;
  * for status reporting, and the group's desired replication strategy and options. It also tells the
  * strategy which peers are slow. Thread-safe.
  */
+@SuppressWarnings("ReferenceEquality") // identity is meant
 final class DecisionTracker implements Mastership {
     private final Mastership controller;
     private final UnaryOperator<GroupDecision> localizer;

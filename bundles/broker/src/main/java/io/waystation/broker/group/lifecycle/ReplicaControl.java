@@ -34,16 +34,15 @@ public final class ReplicaControl {
      * @param whenStopped called on the group's executor once the log is no longer written
      */
     public void withdraw(@Nullable NodeId successor, Set<NodeId> healthy, Runnable whenStopped) {
-        executor.execute(
-                () -> {
-                    lifecycle.barFromMastership();
-                    AttachedReplica attached = lifecycle.attached();
-                    if (attached != null && attached.isNeededForQuorum(healthy)) {
-                        attached.decisions().handOverSelfElected(successor);
-                    } else if (attached != null || lifecycle.isStopped()) {
-                        lifecycle.stop(whenStopped);
-                    }
-                });
+        executor.execute(() -> {
+            lifecycle.barFromMastership();
+            AttachedReplica attached = lifecycle.attached();
+            if (attached != null && attached.isNeededForQuorum(healthy)) {
+                attached.decisions().handOverSelfElected(successor);
+            } else if (attached != null || lifecycle.isStopped()) {
+                lifecycle.stop(whenStopped);
+            }
+        });
     }
 
     /**
@@ -55,16 +54,15 @@ public final class ReplicaControl {
      * @param refused receives the reason why the data must be kept
      */
     public void retire(Runnable whenRetired, Consumer<String> refused) {
-        executor.execute(
-                () -> {
-                    lifecycle.poll();
-                    String reason = lifecycle.retire();
-                    if (reason == null) {
-                        whenRetired.run();
-                    } else {
-                        refused.accept(reason);
-                    }
-                });
+        executor.execute(() -> {
+            lifecycle.poll();
+            String reason = lifecycle.retire();
+            if (reason == null) {
+                whenRetired.run();
+            } else {
+                refused.accept(reason);
+            }
+        });
     }
 
     /**
@@ -106,7 +104,7 @@ public final class ReplicaControl {
     public void handOver() {
         AttachedReplica attached = lifecycle.attached();
         if (attached != null && lifecycle.isMaster()) {
-            boolean unused = attached.decisions().handOver();
+            boolean _ = attached.decisions().handOver();
         }
     }
 }

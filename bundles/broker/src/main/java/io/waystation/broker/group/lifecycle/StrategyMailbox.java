@@ -104,11 +104,10 @@ final class StrategyMailbox implements ReplicaListener {
 
     private void enqueueRoleChange(Runnable change) {
         pendingRoleChanges.incrementAndGet();
-        enqueue(
-                () -> {
-                    pendingRoleChanges.decrementAndGet();
-                    change.run();
-                });
+        enqueue(() -> {
+            pendingRoleChanges.decrementAndGet();
+            change.run();
+        });
     }
 
     @Override
@@ -178,11 +177,10 @@ final class StrategyMailbox implements ReplicaListener {
     private void wake() {
         hasPending.set(true);
         if (isQueued.compareAndSet(false, true)
-                && !executor.execute(
-                        () -> {
-                            isQueued.set(false);
-                            drain();
-                        })) {
+                && !executor.execute(() -> {
+                    isQueued.set(false);
+                    drain();
+                })) {
             isQueued.set(false);
         }
     }

@@ -126,12 +126,11 @@ public final class OffsetWriter implements OffsetCommands {
      * change, so that an older offset cannot overwrite a newer one.
      */
     private void flushAsyncOffsets() {
-        asyncOffsets.forEach(
-                (key, offset) -> {
-                    if (asyncOffsets.remove(key, offset) && checkLimit(key) == null) {
-                        commit(key.group(), key.queue(), offset);
-                    }
-                });
+        asyncOffsets.forEach((key, offset) -> {
+            if (asyncOffsets.remove(key, offset) && checkLimit(key) == null) {
+                commit(key.group(), key.queue(), offset);
+            }
+        });
     }
 
     /**

@@ -165,12 +165,10 @@ public final class RemovalLog implements GroupFeature {
         records.putAll(unapplied);
         return records.values().stream()
                 .filter(each -> each.key().topic().equals(LOSSES) && !isExpired(each, nowMs))
-                .map(
-                        each -> {
-                            String[] names = each.key().origin().split(" ", 2);
-                            return new Loss(
-                                    names[0], names[1], each.key().cause(), each.messages());
-                        })
+                .map(each -> {
+                    String[] names = each.key().origin().split(" ", 2);
+                    return new Loss(names[0], names[1], each.key().cause(), each.messages());
+                })
                 .toList();
     }
 
@@ -277,10 +275,8 @@ public final class RemovalLog implements GroupFeature {
 
         List<Removal> expired =
                 next.stream()
-                        .filter(
-                                each ->
-                                        isExpired(each, nowMs)
-                                                && !unapplied.containsKey(each.key()))
+                        .filter(each ->
+                                isExpired(each, nowMs) && !unapplied.containsKey(each.key()))
                         .map(each -> empty(each.key()))
                         .toList();
         if (!expired.isEmpty()) {

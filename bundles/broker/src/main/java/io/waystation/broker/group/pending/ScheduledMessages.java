@@ -169,12 +169,11 @@ public final class ScheduledMessages implements GroupFeature {
                                             Item::topic, TreeMap::new, Collectors.counting()))
                             .entrySet()
                             .stream()
-                            .map(
-                                    each ->
-                                            new RemovalLog.Count(
-                                                    new Removal.Key(each.getKey(), cause, user),
-                                                    each.getValue(),
-                                                    each.getValue()))
+                            .map(each ->
+                                    new RemovalLog.Count(
+                                            new Removal.Key(each.getKey(), cause, user),
+                                            each.getValue(),
+                                            each.getValue()))
                             .toList(),
                     items.size() * (PendingWriter.END_LENGTH + BatchRecord.ENTRY_HEADER_LENGTH));
             for (Item item : items) {

@@ -223,11 +223,10 @@ public final class PopReader {
     private void readAsync(PopAttempt attempt, Range range) {
         PopCommand command = attempt.poll().command();
         boolean isSubmitted =
-                command.submitRead(
-                        () -> {
-                            attempt.read(store, range);
-                            dispatcher.post(() -> resumeAfterRead(attempt), command);
-                        });
+                command.submitRead(() -> {
+                    attempt.read(store, range);
+                    dispatcher.post(() -> resumeAfterRead(attempt), command);
+                });
         if (!isSubmitted) {
             release(attempt);
             command.refused(busy("too many queued disk reads"));

@@ -97,9 +97,8 @@ final class PopWriter {
         List<PopDelivery> due =
                 state.pops().queues().stream()
                         .flatMap(queue -> queue.deliveries().stream())
-                        .filter(
-                                delivery ->
-                                        holders.renewal(delivery) != null && isInvisible(delivery))
+                        .filter(delivery ->
+                                holders.renewal(delivery) != null && isInvisible(delivery))
                         .limit(RENEWALS_PER_CHECK_MAX)
                         .toList();
         if (!pipeline.isFull()) {

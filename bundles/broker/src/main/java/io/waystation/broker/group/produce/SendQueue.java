@@ -31,11 +31,10 @@ public final class SendQueue {
             return;
         }
         boolean isQueued =
-                executor.execute(
-                        () -> {
-                            queuedBytes.addAndGet(-bytes);
-                            dispatcher.run(() -> writer.send(command), command);
-                        });
+                executor.execute(() -> {
+                    queuedBytes.addAndGet(-bytes);
+                    dispatcher.run(() -> writer.send(command), command);
+                });
         if (!isQueued) {
             queuedBytes.addAndGet(-bytes);
             command.refused(Refusal.overloaded());

@@ -62,23 +62,19 @@ final class AwaitedGroups {
     void update(Peers peers, long nowNs) {
         Map<GroupName, Integer> listed = state.readers().listedTopics();
         waits.entrySet()
-                .removeIf(
-                        each ->
-                                listed.getOrDefault(each.getKey(), -1)
-                                        != each.getValue().listedTopic);
-        listed.forEach(
-                (group, topic) -> {
-                    if (topic < state.lastTopicNumber()) {
-                        waits.putIfAbsent(group, new Wait(topic, nowNs));
-                    }
-                });
-        waits.forEach(
-                (group, wait) -> {
-                    if (nowNs - wait.requestNs >= 0) {
-                        wait.requestNs = nowNs + REQUEST_NS;
-                        peers.requestList(group);
-                    }
-                });
+                .removeIf(each ->
+                        listed.getOrDefault(each.getKey(), -1) != each.getValue().listedTopic);
+        listed.forEach((group, topic) -> {
+            if (topic < state.lastTopicNumber()) {
+                waits.putIfAbsent(group, new Wait(topic, nowNs));
+            }
+        });
+        waits.forEach((group, wait) -> {
+            if (nowNs - wait.requestNs >= 0) {
+                wait.requestNs = nowNs + REQUEST_NS;
+                peers.requestList(group);
+            }
+        });
         report(nowNs);
     }
 

@@ -112,14 +112,12 @@ final class OwnReaders {
     private Set<Subscription> subscriptions() {
         Set<Subscription> all = new LinkedHashSet<>();
         state.consumerGroupsByTopic()
-                .forEach(
-                        (number, groups) -> {
-                            TopicSettings topic = state.topic(number);
-                            if (topic != null && !Names.isRetry(topic.name())) {
-                                groups.forEach(
-                                        group -> all.add(new Subscription(topic.name(), group)));
-                            }
-                        });
+                .forEach((number, groups) -> {
+                    TopicSettings topic = state.topic(number);
+                    if (topic != null && !Names.isRetry(topic.name())) {
+                        groups.forEach(group -> all.add(new Subscription(topic.name(), group)));
+                    }
+                });
         return all;
     }
 }

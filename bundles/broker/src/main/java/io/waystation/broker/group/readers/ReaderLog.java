@@ -96,12 +96,11 @@ final class ReaderLog {
         long revision = announced.revision();
         Set<GroupName> all = new HashSet<>(others);
         all.addAll(stored.listedTopics().keySet());
-        peers.forEach(
-                (group, peer) -> {
-                    if (!all.contains(group)) {
-                        peer.comparison.cancel();
-                    }
-                });
+        peers.forEach((group, peer) -> {
+            if (!all.contains(group)) {
+                peer.comparison.cancel();
+            }
+        });
         peers.keySet().retainAll(all);
         for (GroupName group : all) {
             int listed = stored.listedTopics().getOrDefault(group, lastTopic);

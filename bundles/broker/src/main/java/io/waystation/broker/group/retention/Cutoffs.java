@@ -59,12 +59,10 @@ record Cutoffs(Cutoff ofGroup, Map<Integer, Cutoff> byTopic, Map<Integer, Long> 
     Cutoffs atLeast(Cutoff floor) {
         Map<Integer, Cutoff> raised = new HashMap<>(byTopic);
         promised.keySet().forEach(topic -> raised.putIfAbsent(topic, ofGroup));
-        raised.replaceAll(
-                (topic, cutoff) -> {
-                    long consumed =
-                            Math.min(floor.consumed, promised.getOrDefault(topic, Long.MAX_VALUE));
-                    return cutoff.max(new Cutoff(floor.readOrNot, consumed));
-                });
+        raised.replaceAll((topic, cutoff) -> {
+            long consumed = Math.min(floor.consumed, promised.getOrDefault(topic, Long.MAX_VALUE));
+            return cutoff.max(new Cutoff(floor.readOrNot, consumed));
+        });
         return new Cutoffs(ofGroup.max(floor), raised, promised);
     }
 

@@ -56,13 +56,12 @@ final class PolicyCutoffs {
     private Cutoffs of(Pass pass, PolicySettings policies) {
         Map<Integer, Cutoff> byTopic = new HashMap<>();
         state.topicsWithUndeletable()
-                .forEach(
-                        topic -> {
-                            TopicRetention retention = policies.retentionOf(topic.name());
-                            if (!retention.equals(TopicRetention.OF_GROUP)) {
-                                byTopic.put(topic.number(), pass.cutoff(topic, retention));
-                            }
-                        });
+                .forEach(topic -> {
+                    TopicRetention retention = policies.retentionOf(topic.name());
+                    if (!retention.equals(TopicRetention.OF_GROUP)) {
+                        byTopic.put(topic.number(), pass.cutoff(topic, retention));
+                    }
+                });
         long ofGroup = Math.max(pass.groupByAge, pass.groupBySize);
         Map<Integer, Long> retries = retriesOfOwnTopics(pass, ofGroup, byTopic);
         addRetriesOfOtherTopics(pass, policies, ofGroup, retries);
@@ -103,11 +102,10 @@ final class PolicyCutoffs {
         List<TopicSettings> keptLonger =
                 state.topicsWithUndeletable()
                         .filter(topic -> !Names.isDeadLetter(topic.name()))
-                        .filter(
-                                topic ->
-                                        byTopic.getOrDefault(topic.number(), Cutoff.before(ofGroup))
-                                                        .readOrNot()
-                                                < ofGroup)
+                        .filter(topic ->
+                                byTopic.getOrDefault(topic.number(), Cutoff.before(ofGroup))
+                                                .readOrNot()
+                                        < ofGroup)
                         .toList();
         Map<Integer, Set<String>> readers = state.consumerGroupsByTopic();
         Map<Integer, Long> retries = new HashMap<>();
@@ -196,11 +194,10 @@ final class PolicyCutoffs {
             groupBySize = Math.min(limits.bySize(), groupPositionMax);
             for (Deletion deletion : deletions) {
                 deletion.topicNumbers()
-                        .forEach(
-                                topic ->
-                                        deletionsByTopic
-                                                .computeIfAbsent(topic, _ -> new ArrayList<>())
-                                                .add(deletion));
+                        .forEach(topic ->
+                                deletionsByTopic
+                                        .computeIfAbsent(topic, _ -> new ArrayList<>())
+                                        .add(deletion));
             }
         }
 

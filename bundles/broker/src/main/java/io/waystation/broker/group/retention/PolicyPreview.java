@@ -96,12 +96,9 @@ final class PolicyPreview {
                     .add(name);
         }
         return byLimits.entrySet().stream()
-                .map(
-                        each ->
-                                new LimitChange(
-                                        each.getValue(),
-                                        each.getKey().getFirst(),
-                                        each.getKey().getLast()))
+                .map(each ->
+                        new LimitChange(
+                                each.getValue(), each.getKey().getFirst(), each.getKey().getLast()))
                 .toList();
     }
 
@@ -109,10 +106,8 @@ final class PolicyPreview {
     private List<String> refused(Cuts cuts) {
         List<TopicSettings> limited =
                 topics.stream()
-                        .filter(
-                                topic ->
-                                        !Names.isRetry(topic.name())
-                                                && !Names.isDeadLetter(topic.name()))
+                        .filter(topic ->
+                                !Names.isRetry(topic.name()) && !Names.isDeadLetter(topic.name()))
                         .filter(topic -> after.quotaBytes(topic.name()) > 0)
                         .toList();
         if (limited.isEmpty()) {
@@ -120,10 +115,9 @@ final class PolicyPreview {
         }
         Function<TopicSettings, Long> used = parts.quotaUse().get();
         return limited.stream()
-                .filter(
-                        topic ->
-                                used.apply(topic) - deletedBytes(topic, cuts)
-                                        >= after.quotaBytes(topic.name()))
+                .filter(topic ->
+                        used.apply(topic) - deletedBytes(topic, cuts)
+                                >= after.quotaBytes(topic.name()))
                 .map(TopicSettings::name)
                 .toList();
     }

@@ -48,12 +48,9 @@ final class Removals {
 
     List<RemovalLog.Count> counts() {
         return tallies.entrySet().stream()
-                .map(
-                        each ->
-                                new RemovalLog.Count(
-                                        each.getKey(),
-                                        each.getValue().messages,
-                                        each.getValue().unread))
+                .map(each ->
+                        new RemovalLog.Count(
+                                each.getKey(), each.getValue().messages, each.getValue().unread))
                 .toList();
     }
 
@@ -70,26 +67,20 @@ final class Removals {
     /** Returns the largest losses of unread messages in existing topics. */
     List<RemovalLog.Loss> losses() {
         return causes().stream()
-                .flatMap(
-                        cause ->
-                                unread(cause::equals).backlogs().stream()
-                                        .collect(
-                                                Collectors.groupingBy(
-                                                        each ->
-                                                                List.of(
-                                                                        each.topic(),
-                                                                        each.consumerGroup()),
-                                                        Collectors.summingLong(
-                                                                Unread.Backlog::messages)))
-                                        .entrySet()
-                                        .stream()
-                                        .map(
-                                                each ->
-                                                        new RemovalLog.Loss(
-                                                                each.getKey().getFirst(),
-                                                                each.getKey().getLast(),
-                                                                cause,
-                                                                each.getValue())))
+                .flatMap(cause ->
+                        unread(cause::equals).backlogs().stream()
+                                .collect(
+                                        Collectors.groupingBy(
+                                                each -> List.of(each.topic(), each.consumerGroup()),
+                                                Collectors.summingLong(Unread.Backlog::messages)))
+                                .entrySet()
+                                .stream()
+                                .map(each ->
+                                        new RemovalLog.Loss(
+                                                each.getKey().getFirst(),
+                                                each.getKey().getLast(),
+                                                cause,
+                                                each.getValue())))
                 .sorted(Comparator.comparingLong(RemovalLog.Loss::messages).reversed())
                 .limit(LOSSES_MAX)
                 .toList();
@@ -108,11 +99,9 @@ final class Removals {
                 messages += each.getValue().unread;
                 each.getValue()
                         .unreadByGroup
-                        .forEach(
-                                (group, unread) ->
-                                        backlogs.add(
-                                                new Unread.Backlog(
-                                                        group, each.getKey().topic(), unread)));
+                        .forEach((group, unread) ->
+                                backlogs.add(
+                                        new Unread.Backlog(group, each.getKey().topic(), unread)));
             }
         }
         return new Unread(messages, backlogs);

@@ -144,27 +144,24 @@ public final class RetentionAlarms {
                                         TreeMap::new,
                                         Collectors.toList()));
         List<ReplicaAlarm> raised = new ArrayList<>();
-        subjects.forEach(
-                (subject, own) -> {
-                    String causes =
-                            own.stream()
-                                    .map(RemovalLog.Loss::cause)
-                                    .distinct()
-                                    .sorted()
-                                    .map(Object::toString)
-                                    .collect(Collectors.joining(" and "));
-                    long messages = own.stream().mapToLong(RemovalLog.Loss::messages).sum();
-                    Unread unread =
-                            new Unread(
-                                    messages,
-                                    own.stream().map(RetentionAlarms::backlogOf).toList());
-                    raised.add(
-                            new ReplicaAlarm(
-                                    UNREAD_DELETED,
-                                    subject,
-                                    messages,
-                                    describeLoss(causes, unread.describe())));
-                });
+        subjects.forEach((subject, own) -> {
+            String causes =
+                    own.stream()
+                            .map(RemovalLog.Loss::cause)
+                            .distinct()
+                            .sorted()
+                            .map(Object::toString)
+                            .collect(Collectors.joining(" and "));
+            long messages = own.stream().mapToLong(RemovalLog.Loss::messages).sum();
+            Unread unread =
+                    new Unread(messages, own.stream().map(RetentionAlarms::backlogOf).toList());
+            raised.add(
+                    new ReplicaAlarm(
+                            UNREAD_DELETED,
+                            subject,
+                            messages,
+                            describeLoss(causes, unread.describe())));
+        });
         alarms.ofMaster().replace(UNREAD_DELETED, raised);
     }
 
@@ -249,12 +246,11 @@ public final class RetentionAlarms {
                         .collect(
                                 Collectors.groupingBy(
                                         subjectOf, LinkedHashMap::new, Collectors.toList()));
-        subjects.forEach(
-                (subject, backlogs) -> {
-                    long messages = backlogs.stream().mapToLong(Backlog::messages).sum();
-                    String text = message.apply(new Unread(messages, backlogs).describe());
-                    raised.add(new ReplicaAlarm(kind, subject, messages, text));
-                });
+        subjects.forEach((subject, backlogs) -> {
+            long messages = backlogs.stream().mapToLong(Backlog::messages).sum();
+            String text = message.apply(new Unread(messages, backlogs).describe());
+            raised.add(new ReplicaAlarm(kind, subject, messages, text));
+        });
         return raised;
     }
 

@@ -127,19 +127,17 @@ final class RetentionWriter {
         }
         writeReclaim(plan);
         long total = unreadWritten + removals.unread().messages();
-        afterCommit(
-                () -> {
-                    unreadDeleted = total;
-                    removals.causes()
-                            .forEach(
-                                    cause ->
-                                            alarms.deleted(
-                                                    removals.unread(cause::equals),
-                                                    cause.toString(),
-                                                    records.isRecording()));
-                    reportLosses();
-                    reported.run();
-                });
+        afterCommit(() -> {
+            unreadDeleted = total;
+            removals.causes()
+                    .forEach(cause ->
+                            alarms.deleted(
+                                    removals.unread(cause::equals),
+                                    cause.toString(),
+                                    records.isRecording()));
+            reportLosses();
+            reported.run();
+        });
         if (total > unreadWritten) {
             unreadWritten = total;
             write(clockGuard.checkpoint(total));
@@ -201,11 +199,10 @@ final class RetentionWriter {
         long wallMs = clockGuard.poll();
         if (clockGuard.isPaused()) {
             write(new RetentionCheckpoint(wallMs, 0, 0, unreadWritten));
-            afterCommit(
-                    () -> {
-                        clockGuard.resume();
-                        alarms.notPaused();
-                    });
+            afterCommit(() -> {
+                clockGuard.resume();
+                alarms.notPaused();
+            });
         }
     }
 

@@ -235,9 +235,8 @@ final class UnreadScanner {
 
     private static Unread unread(long total, Map<Subscription, Long> counts) {
         List<Unread.Backlog> backlogs = new ArrayList<>();
-        counts.forEach(
-                (of, count) ->
-                        backlogs.add(new Unread.Backlog(of.consumerGroup(), of.topic(), count)));
+        counts.forEach((of, count) ->
+                backlogs.add(new Unread.Backlog(of.consumerGroup(), of.topic(), count)));
         return new Unread(total, backlogs);
     }
 
@@ -247,16 +246,12 @@ final class UnreadScanner {
             Map<Subscription, Long> counts) {
         try {
             long end = endOffset.applyAsLong(queue);
-            queue.offsets.forEach(
-                    (group, offset) -> {
-                        long messages = queue.messagesBetween(offset, end);
-                        if (messages > 0) {
-                            counts.merge(
-                                    new Subscription(queue.topic.name(), group),
-                                    messages,
-                                    Long::sum);
-                        }
-                    });
+            queue.offsets.forEach((group, offset) -> {
+                long messages = queue.messagesBetween(offset, end);
+                if (messages > 0) {
+                    counts.merge(new Subscription(queue.topic.name(), group), messages, Long::sum);
+                }
+            });
             return queue.messagesBetween(queue.firstUnread(), end);
         } catch (WaystationException e) {
             reportDamage(queue.topic.name(), e);

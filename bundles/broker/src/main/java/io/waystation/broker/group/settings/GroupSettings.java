@@ -95,11 +95,9 @@ public final class GroupSettings implements GroupFeature {
      */
     public void follow(DataSettings settings, Runnable onChange) {
         use(
-                stored().orElseGet(
-                                () ->
-                                        new StoredSettings(
-                                                settings.seed(setup.group(), setup.members(), false)
-                                                        .values())));
+                stored().orElseGet(() ->
+                        new StoredSettings(
+                                settings.seed(setup.group(), setup.members(), false).values())));
         listener = onChange;
         source = settings;
     }
@@ -175,11 +173,8 @@ public final class GroupSettings implements GroupFeature {
     public void setPolicies(List<TopicPolicy> changes, long version, String origin) {
         StoredSettings current = latest().orElse(inForce);
         Map<String, DataSetting> values = new TreeMap<>(current.values());
-        changes.forEach(
-                policy ->
-                        values.put(
-                                policy.key(),
-                                new DataSetting(policy.text(), version, origin, true)));
+        changes.forEach(policy ->
+                values.put(policy.key(), new DataSetting(policy.text(), version, origin, true)));
         StoredSettings next = admit(current, current.with(values));
         write(next);
         tick();
@@ -292,19 +287,18 @@ public final class GroupSettings implements GroupFeature {
             return;
         }
         next.values()
-                .forEach(
-                        (key, setting) -> {
-                            DataSetting old = before.get(key);
-                            if (old != null && !old.value().equals(setting.value())) {
-                                LOG.info(
-                                        "Group {}: {} changed from '{}' to '{}' ({})",
-                                        setup.group(),
-                                        key,
-                                        old.value(),
-                                        setting.value(),
-                                        setting.origin());
-                            }
-                        });
+                .forEach((key, setting) -> {
+                    DataSetting old = before.get(key);
+                    if (old != null && !old.value().equals(setting.value())) {
+                        LOG.info(
+                                "Group {}: {} changed from '{}' to '{}' ({})",
+                                setup.group(),
+                                key,
+                                old.value(),
+                                setting.value(),
+                                setting.origin());
+                    }
+                });
         policies = new PolicySettings(next.values());
         rules = policies.rules();
         listener.run();

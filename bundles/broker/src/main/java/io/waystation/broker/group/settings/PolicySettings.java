@@ -65,22 +65,17 @@ public final class PolicySettings {
     /** Returns the policies as they are after an operator's confirmation. */
     public PolicySettings confirmed() {
         Map<String, DataSetting> next = new TreeMap<>(values);
-        unconfirmed.forEach(
-                pattern ->
-                        next.computeIfPresent(
-                                TopicPolicy.KEY_PREFIX + pattern,
-                                (_, old) -> old.withRequested(true)));
+        unconfirmed.forEach(pattern ->
+                next.computeIfPresent(
+                        TopicPolicy.KEY_PREFIX + pattern, (_, old) -> old.withRequested(true)));
         return isConfirmed() ? this : new PolicySettings(next);
     }
 
     /** Returns the policies as they would be after an operator's request. */
     public PolicySettings with(List<TopicPolicy> policies) {
         Map<String, DataSetting> next = new TreeMap<>(values);
-        policies.forEach(
-                policy ->
-                        next.put(
-                                policy.key(),
-                                new DataSetting(policy.text(), Long.MAX_VALUE, "", true)));
+        policies.forEach(policy ->
+                next.put(policy.key(), new DataSetting(policy.text(), Long.MAX_VALUE, "", true)));
         return new PolicySettings(next);
     }
 
@@ -111,20 +106,17 @@ public final class PolicySettings {
         PolicySettings next = new PolicySettings(changed);
         boolean isHarmless =
                 isConfirmed()
-                        && topics.noneMatch(
-                                topic ->
-                                        next.retentionOf(topic)
-                                                .isLowerThan(
-                                                        retentionOf(topic), rules.retention()));
+                        && topics.noneMatch(topic ->
+                                next.retentionOf(topic)
+                                        .isLowerThan(retentionOf(topic), rules.retention()));
         Map<String, DataSetting> admitted =
                 new TreeMap<>(isHarmless ? next.confirmed().values : changed);
         TopicPolicy.byPattern(admitted).entrySet().stream()
                 .filter(each -> each.getValue().value().isEmpty() && each.getValue().requested())
                 .sorted(Comparator.comparingLong(each -> -each.getValue().version()))
                 .skip(TopicPolicy.COUNT_MAX)
-                .forEach(
-                        oldDeletion ->
-                                admitted.remove(TopicPolicy.KEY_PREFIX + oldDeletion.getKey()));
+                .forEach(oldDeletion ->
+                        admitted.remove(TopicPolicy.KEY_PREFIX + oldDeletion.getKey()));
         return admitted;
     }
 
@@ -134,11 +126,9 @@ public final class PolicySettings {
         String deciding = policy.map(TopicPolicy::pattern).orElse("*");
         boolean isHeld =
                 unconfirmed.stream()
-                        .anyMatch(
-                                pattern ->
-                                        TopicPolicies.matches(pattern, topic)
-                                                && TopicPolicy.PRECEDENCE.compare(pattern, deciding)
-                                                        <= 0);
+                        .anyMatch(pattern ->
+                                TopicPolicies.matches(pattern, topic)
+                                        && TopicPolicy.PRECEDENCE.compare(pattern, deciding) <= 0);
         return isHeld ? retention.unconfirmed() : retention;
     }
 

@@ -29,16 +29,14 @@ final class SettingsUpdate {
         this.before = before;
         this.changes = changes;
         values = new TreeMap<>(before.values());
-        changes.forEach(
-                (key, change) -> {
-                    boolean isNewPolicy =
-                            key.startsWith(TopicPolicy.KEY_PREFIX) && !values.containsKey(key);
-                    if (isNewPolicy
-                            || (!OPTIONS.containsValue(key)
-                                    && change.version() > get(key).version())) {
-                        values.put(key, change);
-                    }
-                });
+        changes.forEach((key, change) -> {
+            boolean isNewPolicy =
+                    key.startsWith(TopicPolicy.KEY_PREFIX) && !values.containsKey(key);
+            if (isNewPolicy
+                    || (!OPTIONS.containsValue(key) && change.version() > get(key).version())) {
+                values.put(key, change);
+            }
+        });
     }
 
     /** Copies the group's options from the configuration document. */
@@ -65,12 +63,11 @@ final class SettingsUpdate {
      * backup or the other site, and has no other way to remove them.
      */
     void dropHidingOptions() {
-        OPTIONS.forEach(
-                (key, option) -> {
-                    if (isChanged(key)) {
-                        values.remove(option);
-                    }
-                });
+        OPTIONS.forEach((key, option) -> {
+            if (isChanged(key)) {
+                values.remove(option);
+            }
+        });
     }
 
     /**

@@ -63,14 +63,13 @@ record StoredSettings(Map<String, DataSetting> values, Retention heldLimits, lon
                 .putLong(heldLimits.bytesMax())
                 .put((byte) heldLimits.diskPercentMax());
         new TreeMap<>(values)
-                .forEach(
-                        (key, setting) -> {
-                            EntryCodec.putText(out, key);
-                            EntryCodec.putText(out, setting.value());
-                            out.putLong(setting.version());
-                            EntryCodec.putText(out, setting.origin());
-                            out.put((byte) (setting.requested() ? 1 : 0));
-                        });
+                .forEach((key, setting) -> {
+                    EntryCodec.putText(out, key);
+                    EntryCodec.putText(out, setting.value());
+                    out.putLong(setting.version());
+                    EntryCodec.putText(out, setting.origin());
+                    out.put((byte) (setting.requested() ? 1 : 0));
+                });
         return out.array();
     }
 

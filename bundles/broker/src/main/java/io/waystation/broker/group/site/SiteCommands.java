@@ -86,23 +86,21 @@ final class SiteCommands implements SiteAuthority {
 
     @Override
     public CompletableFuture<LogPoint> requireMirror(int epoch) {
-        return call(
-                result -> {
-                    requirePrimaryOf(epoch);
-                    gate.sync().require(result);
-                });
+        return call(result -> {
+            requirePrimaryOf(epoch);
+            gate.sync().require(result);
+        });
     }
 
     @Override
     public CompletableFuture<LogPoint> waiveMirror(int epoch, long synchronousFrom) {
-        return call(
-                result -> {
-                    requirePrimaryOf(epoch);
-                    retryUnless(
-                            state.synchronousFrom() == synchronousFrom,
-                            "The mirroring mode has changed meanwhile");
-                    gate.sync().waive(result);
-                });
+        return call(result -> {
+            requirePrimaryOf(epoch);
+            retryUnless(
+                    state.synchronousFrom() == synchronousFrom,
+                    "The mirroring mode has changed meanwhile");
+            gate.sync().waive(result);
+        });
     }
 
     private void requirePrimaryOf(int epoch) {
@@ -126,30 +124,23 @@ final class SiteCommands implements SiteAuthority {
 
     @Override
     public CompletableFuture<LogPoint> assign(String primary, LogPoint end) {
-        return call(
-                result -> {
-                    requireRole(
-                            primary.equals(fence.setup().site())
-                                    ? SiteRole.UNLINKED
-                                    : SiteRole.PRIMARY);
-                    Check.input(
-                            end.equals(state.committed()),
-                            "The log has grown since writes were paused");
-                    retryUnless(
-                            gate.held().isEmpty(),
-                            "The mirror site has not confirmed the whole log");
-                    write(nextEpoch(primary, end.position()), result);
-                });
+        return call(result -> {
+            requireRole(
+                    primary.equals(fence.setup().site()) ? SiteRole.UNLINKED : SiteRole.PRIMARY);
+            Check.input(
+                    end.equals(state.committed()), "The log has grown since writes were paused");
+            retryUnless(gate.held().isEmpty(), "The mirror site has not confirmed the whole log");
+            write(nextEpoch(primary, end.position()), result);
+        });
     }
 
     @Override
     public CompletableFuture<LogPoint> promote(int epoch) {
-        return call(
-                result -> {
-                    requireRole(SiteRole.MIRROR);
-                    Check.input(state.epoch().isLinked(), "This site has no copy of the group yet");
-                    takeOver(new Promotion(epoch, 0, epoch + 1, 0), result);
-                });
+        return call(result -> {
+            requireRole(SiteRole.MIRROR);
+            Check.input(state.epoch().isLinked(), "This site has no copy of the group yet");
+            takeOver(new Promotion(epoch, 0, epoch + 1, 0), result);
+        });
     }
 
     @Override
@@ -159,18 +150,17 @@ final class SiteCommands implements SiteAuthority {
 
     @Override
     public CompletableFuture<LogPoint> detach() {
-        return call(
-                result -> {
-                    SiteSetup setup = fence.setup();
-                    Check.input(setup.isKnown() && !setup.hasPeer(), "The group is still mirrored");
-                    Check.input(!fence.isOwner(), "The group already accepts writes");
-                    int epoch = state.epoch().number();
-                    long logId = environment.random().nextLong();
-                    startEpoch(
-                            new Promotion(epoch, logId, Math.max(epoch, fence.peerEpoch()) + 1, 0),
-                            logId,
-                            result);
-                });
+        return call(result -> {
+            SiteSetup setup = fence.setup();
+            Check.input(setup.isKnown() && !setup.hasPeer(), "The group is still mirrored");
+            Check.input(!fence.isOwner(), "The group already accepts writes");
+            int epoch = state.epoch().number();
+            long logId = environment.random().nextLong();
+            startEpoch(
+                    new Promotion(epoch, logId, Math.max(epoch, fence.peerEpoch()) + 1, 0),
+                    logId,
+                    result);
+        });
     }
 
     private void takeOver(Promotion promotion, CompletableFuture<LogPoint> result) {
@@ -230,13 +220,12 @@ final class SiteCommands implements SiteAuthority {
 
     @Override
     public CompletableFuture<LogPoint> invalidate(SiteEpoch primary, long divergence) {
-        return call(
-                result -> {
-                    Check.input(
-                            primary.isLinked() && !primary.primary().equals(fence.setup().site()),
-                            "The other site is not the primary");
-                    write(new SiteEntry(primary, true, divergence), result);
-                });
+        return call(result -> {
+            Check.input(
+                    primary.isLinked() && !primary.primary().equals(fence.setup().site()),
+                    "The other site is not the primary");
+            write(new SiteEntry(primary, true, divergence), result);
+        });
     }
 
     @Override
@@ -249,20 +238,17 @@ final class SiteCommands implements SiteAuthority {
             end = record.endPosition();
         }
         long bytes = records.stream().mapToLong(BatchRecord::length).sum();
-        return call(
-                result -> {
-                    requireRole(SiteRole.MIRROR, SiteRole.FENCED);
-                    MasterLog log = gate.exclusiveLog();
-                    retryUnless(
-                            log.end() == after.position(),
-                            "The mirror's log ends at another position");
-                    retryUnless(!writers.isDiskFullFor(bytes), "The mirror's disk is almost full");
-                    if (log.isCommitted()
-                            && (fence.role() == SiteRole.FENCED || !state.epoch().isLinked())) {
-                        requireForeignEpoch(records.getFirst());
-                    }
-                    log.submit(records, result);
-                });
+        return call(result -> {
+            requireRole(SiteRole.MIRROR, SiteRole.FENCED);
+            MasterLog log = gate.exclusiveLog();
+            retryUnless(log.end() == after.position(), "The mirror's log ends at another position");
+            retryUnless(!writers.isDiskFullFor(bytes), "The mirror's disk is almost full");
+            if (log.isCommitted()
+                    && (fence.role() == SiteRole.FENCED || !state.epoch().isLinked())) {
+                requireForeignEpoch(records.getFirst());
+            }
+            log.submit(records, result);
+        });
     }
 
     /**
@@ -317,15 +303,14 @@ final class SiteCommands implements SiteAuthority {
     private CompletableFuture<LogPoint> call(Consumer<CompletableFuture<LogPoint>> command) {
         CompletableFuture<LogPoint> result = new CompletableFuture<>();
         boolean isQueued =
-                post(
-                        () -> {
-                            try {
-                                environment.features().require(FeatureLevel.V2, "A DR link");
-                                command.accept(result);
-                            } catch (WaystationException e) {
-                                result.completeExceptionally(e);
-                            }
-                        });
+                post(() -> {
+                    try {
+                        environment.features().require(FeatureLevel.V2, "A DR link");
+                        command.accept(result);
+                    } catch (WaystationException e) {
+                        result.completeExceptionally(e);
+                    }
+                });
         if (!isQueued) {
             result.completeExceptionally(
                     new WaystationException(Category.RETRY, "The group is busy or stopping"));
@@ -334,10 +319,9 @@ final class SiteCommands implements SiteAuthority {
     }
 
     private boolean post(Runnable change) {
-        return executor.execute(
-                () -> {
-                    change.run();
-                    gate.update();
-                });
+        return executor.execute(() -> {
+            change.run();
+            gate.update();
+        });
     }
 }

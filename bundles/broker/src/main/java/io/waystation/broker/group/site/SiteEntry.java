@@ -103,7 +103,7 @@ public record SiteEntry(SiteEpoch epoch, boolean isStale, long divergence) {
         BatchBuilder builder = new BatchBuilder(RECORD_BYTES);
         builder.begin(position, timeMs, epochId);
         if (position > logEnd) {
-            var unused = builder.beginEntry(EntryKind.HOLE, VERSION, 0);
+            var _ = builder.beginEntry(EntryKind.HOLE, VERSION, 0);
             builder.endEntry();
         }
         byte[] body = encode();

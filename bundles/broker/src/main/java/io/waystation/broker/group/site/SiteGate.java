@@ -98,12 +98,11 @@ public final class SiteGate {
     public CompletableFuture<?> reconfigure(Supplier<SiteSetup> settings) {
         CompletableFuture<Boolean> applied = new CompletableFuture<>();
         boolean isQueued =
-                executor.execute(
-                        () -> {
-                            fence.reconfigure(settings.get());
-                            update();
-                            applied.complete(true);
-                        });
+                executor.execute(() -> {
+                    fence.reconfigure(settings.get());
+                    update();
+                    applied.complete(true);
+                });
         if (!isQueued) {
             applied.completeExceptionally(
                     new WaystationException(Category.RETRY, "The group is busy or stopping"));

@@ -106,11 +106,9 @@ public final class SiteState {
         long end = point.position();
         return Optional.of(epoch())
                 .filter(SiteEpoch::isLinked)
-                .map(
-                        linked ->
-                                SiteEntry.starting(
-                                                new SiteEpoch(0, 0, linked.primary(), end, end, -1))
-                                        .toRecord(end, timeMs, 0));
+                .map(linked ->
+                        SiteEntry.starting(new SiteEpoch(0, 0, linked.primary(), end, end, -1))
+                                .toRecord(end, timeMs, 0));
     }
 
     /** Returns the end of the committed log, including the {@link HeldRecords}. */

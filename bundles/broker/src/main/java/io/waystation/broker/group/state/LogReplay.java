@@ -47,13 +47,9 @@ public final class LogReplay {
      */
     public Optional<LogFrame> unlinkAfter(LogFrame last) {
         return site.unlinkRecord(BatchRecord.of(last.payload()).storeTimeMs())
-                .map(
-                        record ->
-                                new LogFrame(
-                                        last.index() + 1,
-                                        last.term(),
-                                        FrameKind.RECORD,
-                                        record.bytes()));
+                .map(record ->
+                        new LogFrame(
+                                last.index() + 1, last.term(), FrameKind.RECORD, record.bytes()));
     }
 
     private void applyAll() {

@@ -281,10 +281,8 @@ public final class Overlay {
         }
         return Stream.concat(deletions.keys().stream(), state.deletions().idsOfTopic(name).stream())
                 .map(this::deletion)
-                .flatMap(
-                        deletion ->
-                                Stream.ofNullable(
-                                        deletion == null ? null : deletion.deletedTopic()))
+                .flatMap(deletion ->
+                        Stream.ofNullable(deletion == null ? null : deletion.deletedTopic()))
                 .filter(topic -> topic.name().equals(name))
                 .findFirst()
                 .map(WritableTopic::new)

@@ -84,7 +84,7 @@ final class PendingMessageScanner {
         }
         int kind = type == StateKeys.HALF ? EntryKind.HALF : EntryKind.TIMER;
         AtomicReference<PendingMessage> read = new AtomicReference<>();
-        boolean unused =
+        boolean _ =
                 store.finder()
                         .entryAt(
                                 position,

@@ -152,14 +152,13 @@ public final class PopState {
      */
     void groupDeleted(String group, StateChanges changes) {
         modes.values()
-                .removeIf(
-                        mode -> {
-                            boolean isOfGroup = mode.group().equals(group);
-                            if (isOfGroup) {
-                                changes.delete(modeKey(mode));
-                            }
-                            return isOfGroup;
-                        });
+                .removeIf(mode -> {
+                    boolean isOfGroup = mode.group().equals(group);
+                    if (isOfGroup) {
+                        changes.delete(modeKey(mode));
+                    }
+                    return isOfGroup;
+                });
     }
 
     private final class DeliveryApplier implements PopCodec.DeliveryVisitor {

@@ -58,9 +58,8 @@ final class RetryOrigins {
                                 ? Map.of(candidates.getFirst(), 1L)
                                 : used.computeIfAbsent(topic.number(), _ -> sample(topic)).bytes;
                 double total = shares.values().stream().mapToLong(Long::longValue).sum();
-                shares.forEach(
-                        (origin, share) ->
-                                byOrigin.merge(origin, (long) (bytes / total * share), Long::sum));
+                shares.forEach((origin, share) ->
+                        byOrigin.merge(origin, (long) (bytes / total * share), Long::sum));
             }
         }
         samples = used;

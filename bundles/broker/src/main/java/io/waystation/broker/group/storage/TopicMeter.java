@@ -98,10 +98,9 @@ public final class TopicMeter {
     private void attributeRetries(Map<Integer, Set<String>> groups) {
         pending.startCounting(executor);
         retries =
-                origins.attribute(
-                        topic ->
-                                holding(topic, groups.getOrDefault(topic.number(), Set.of()), 0)
-                                        .heldBytes());
+                origins.attribute(topic ->
+                        holding(topic, groups.getOrDefault(topic.number(), Set.of()), 0)
+                                .heldBytes());
     }
 
     /** Returns a stream that measures each topic when it is reached. */
@@ -111,12 +110,11 @@ public final class TopicMeter {
         List<TopicSettings> topics = List.copyOf(state.topics());
         Stream<Holding> existing =
                 topics.stream()
-                        .map(
-                                topic ->
-                                        holding(
-                                                topic,
-                                                groups.getOrDefault(topic.number(), Set.of()),
-                                                policies.quotaBytes(topic.name())));
+                        .map(topic ->
+                                holding(
+                                        topic,
+                                        groups.getOrDefault(topic.number(), Set.of()),
+                                        policies.quotaBytes(topic.name())));
         Stream<Holding> forUndelete =
                 state.deletions().all().isEmpty()
                         ? Stream.empty()
@@ -240,10 +238,8 @@ public final class TopicMeter {
     private long ownBytes(TopicSettings topic) {
         return IntStream.of(queues.ids(topic))
                 .mapToLong(topic::queue)
-                .map(
-                        queue ->
-                                store.queue(queue)
-                                        .bytesFrom(retention.get().firstWithinLimits(queue)))
+                .map(queue ->
+                        store.queue(queue).bytesFrom(retention.get().firstWithinLimits(queue)))
                 .sum();
     }
 

@@ -151,10 +151,8 @@ final class Restorer {
     }
 
     private void reset(String group, Map<Long, Long> offsets, Completion completion) {
-        offsets.forEach(
-                (queue, offset) ->
-                        parts.listener()
-                                .onRestoringOffset(new ResetLog.Reset(group, queue, offset)));
+        offsets.forEach((queue, offset) ->
+                parts.listener().onRestoringOffset(new ResetLog.Reset(group, queue, offset)));
         parts.resets()
                 .begin(
                         group,

@@ -220,10 +220,8 @@ public final class UndeleteService implements UndeleteCommands, GroupFeature {
     private boolean isReceiving(TopicSettings topic) {
         return IntStream.range(0, topic.queues())
                 .mapToLong(topic::queue)
-                .anyMatch(
-                        queue ->
-                                parts.overlay.nextOffset(queue)
-                                        > parts.view.queue(queue).nextOffset());
+                .anyMatch(queue ->
+                        parts.overlay.nextOffset(queue) > parts.view.queue(queue).nextOffset());
     }
 
     /** Ends a step. After a failure, the other deletions go first and the next tick retries. */

@@ -64,10 +64,8 @@ final class Bridge {
 
     void delete() {
         offsets.keySet()
-                .forEach(
-                        queue ->
-                                store.rows()
-                                        .delete(Table.IMPORT_OFFSET.key(subscription.id(), queue)));
+                .forEach(queue ->
+                        store.rows().delete(Table.IMPORT_OFFSET.key(subscription.id(), queue)));
         store.catalog().unsubscribe(subscription);
     }
 

@@ -66,13 +66,11 @@ final class MessageMapping {
         String replyTo = Objects.requireNonNullElse(source.get("JMSReplyTo"), "");
         String priority = Objects.requireNonNullElse(source.get("JMSPriority"), "");
         Map<String, @Nullable Object> properties = new LinkedHashMap<>();
-        source.forEach(
-                (name, value) -> {
-                    if (!isReserved(name)
-                            && (!name.startsWith("JMS") || name.equals("JMSXGroupID"))) {
-                        properties.put(name, value);
-                    }
-                });
+        source.forEach((name, value) -> {
+            if (!isReserved(name) && (!name.startsWith("JMS") || name.equals("JMSXGroupID"))) {
+                properties.put(name, value);
+            }
+        });
         byte[] body = plainBody(message);
         if (body == null) {
             properties.put("JMS_WaystationCompressed", true);

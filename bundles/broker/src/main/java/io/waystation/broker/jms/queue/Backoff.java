@@ -27,6 +27,7 @@ import java.util.function.Consumer;
  * <p>Holds are not stored. A new master treats every failed message as having failed when it took
  * over, so a failover can lengthen a pause but never skips it.
  */
+@SuppressWarnings("ReferenceEquality") // identity is meant
 public final class Backoff {
 
     /** See {@link #endsSoon}. By default this covers the first four redeliveries. */

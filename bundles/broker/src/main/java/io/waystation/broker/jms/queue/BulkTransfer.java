@@ -60,12 +60,11 @@ public final class BulkTransfer {
 
     /** Deletes the messages, and passes each to a listener first. */
     public void purge(Consumer<QueuedMessage> onPurge) {
-        run(
-                (subscription, message) -> {
-                    onPurge.accept(message);
-                    take(subscription, message);
-                    store.queues().remove(subscription, message);
-                });
+        run((subscription, message) -> {
+            onPurge.accept(message);
+            take(subscription, message);
+            store.queues().remove(subscription, message);
+        });
     }
 
     /** Only counts the messages. */
@@ -88,16 +87,14 @@ public final class BulkTransfer {
      * that a client has rejected as a duplicate.
      */
     public void retry() {
-        run(
-                (subscription, message) -> {
-                    Subscription origin = store.catalog().liveSubscription(message.origin());
-                    DeadLetter cause = message.deadLetter();
-                    boolean isDuplicate =
-                            cause != null && cause.reason() == DeadLetter.Reason.DUPLICATE;
-                    if (origin != null && !(isDuplicate && selector.matchesAll())) {
-                        move(subscription, message, origin);
-                    }
-                });
+        run((subscription, message) -> {
+            Subscription origin = store.catalog().liveSubscription(message.origin());
+            DeadLetter cause = message.deadLetter();
+            boolean isDuplicate = cause != null && cause.reason() == DeadLetter.Reason.DUPLICATE;
+            if (origin != null && !(isDuplicate && selector.matchesAll())) {
+                move(subscription, message, origin);
+            }
+        });
     }
 
     private void move(Subscription subscription, QueuedMessage message, Subscription target) {

@@ -228,11 +228,10 @@ public final class DeletedDestinations {
             objects +=
                     1
                             + deleted.holder().subscriptions.stream()
-                                    .mapToLong(
-                                            each ->
-                                                    1
-                                                            + each.spec().selector().text().length()
-                                                                    / SELECTOR_CHARS_PER_OBJECT)
+                                    .mapToLong(each ->
+                                            1
+                                                    + each.spec().selector().text().length()
+                                                            / SELECTOR_CHARS_PER_OBJECT)
                                     .sum();
             rows.checkpoint();
         }

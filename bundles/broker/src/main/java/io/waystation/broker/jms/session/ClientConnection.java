@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.SequencedMap;
 
 /** The broker's state of a JMS connection. It survives reconnects and master failovers. */
+@SuppressWarnings("ReferenceEquality") // identity is meant
 public final class ClientConnection {
     final long number;
     final String id;

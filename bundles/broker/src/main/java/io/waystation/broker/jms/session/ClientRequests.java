@@ -439,12 +439,11 @@ public final class ClientRequests {
         Map<Long, ClientConnection> redelivering = new HashMap<>();
         byNumber.values().stream()
                 .filter(connection -> connection.redelivers)
-                .forEach(
-                        connection ->
-                                connection
-                                        .consumers
-                                        .keySet()
-                                        .forEach(number -> redelivering.put(number, connection)));
+                .forEach(connection ->
+                        connection
+                                .consumers
+                                .keySet()
+                                .forEach(number -> redelivering.put(number, connection)));
         for (DeliveryRows.Held held : deliveries.load()) {
             long holder = held.holder();
             Delivery delivery = held.delivery();

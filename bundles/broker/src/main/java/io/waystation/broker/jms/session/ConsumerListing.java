@@ -47,18 +47,17 @@ final class ConsumerListing {
 
     private static List<JmsFields> producers(Destination destination, long nowMs) {
         return destination.producers().list(nowMs).entrySet().stream()
-                .map(
-                        each ->
-                                new JmsFields()
-                                        .with(JmsField.CLIENT_ID, each.getKey().clientId())
-                                        .with(JmsField.TIMESTAMP, each.getValue())
-                                        .with(
-                                                JmsField.PROPERTIES,
-                                                Map.of(
-                                                        "user",
-                                                        each.getKey().user(),
-                                                        "address",
-                                                        each.getKey().host())))
+                .map(each ->
+                        new JmsFields()
+                                .with(JmsField.CLIENT_ID, each.getKey().clientId())
+                                .with(JmsField.TIMESTAMP, each.getValue())
+                                .with(
+                                        JmsField.PROPERTIES,
+                                        Map.of(
+                                                "user",
+                                                each.getKey().user(),
+                                                "address",
+                                                each.getKey().host())))
                 .toList();
     }
 

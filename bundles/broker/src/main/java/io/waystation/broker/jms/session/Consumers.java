@@ -187,10 +187,8 @@ final class Consumers {
             set.credit.revoke();
             set.members
                     .values()
-                    .forEach(
-                            member ->
-                                    deliveries.releaseAfter(
-                                            connection, member.deliveries, lastKept));
+                    .forEach(member ->
+                            deliveries.releaseAfter(connection, member.deliveries, lastKept));
         } else if (consumer != null) {
             consumer.revokeCredit();
             deliveries.releaseAfter(connection, consumer.deliveries, lastKept);

@@ -279,11 +279,10 @@ final class Deliveries {
                 end(delivery, Outcome.FAILED);
             }
         }
-        returned.forEach(
-                (consumer, deliveries) -> {
-                    insertInOrder(consumer.deliveries, deliveries);
-                    insertInOrder(consumer.connection.deliveries, deliveries);
-                });
+        returned.forEach((consumer, deliveries) -> {
+            insertInOrder(consumer.deliveries, deliveries);
+            insertInOrder(consumer.connection.deliveries, deliveries);
+        });
     }
 
     private static void insertInOrder(SequencedMap<Long, Delivery> held, List<Delivery> inserted) {

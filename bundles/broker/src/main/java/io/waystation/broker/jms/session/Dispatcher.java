@@ -303,15 +303,14 @@ public final class Dispatcher {
         ClientLink link = Objects.requireNonNull(connection.link);
         long bytes = items.stream().mapToLong(item -> item.get(JmsField.MESSAGE).length).sum();
         store.rows()
-                .afterCommit(
-                        () -> {
-                            link.deliver(new JmsFields().with(JmsField.ITEMS, items));
-                            connection.unsentBytes -= bytes;
-                            unsentBytes -= bytes;
-                            if (!throttled.isEmpty()) {
-                                resumeThrottled();
-                                wakeUp.run();
-                            }
-                        });
+                .afterCommit(() -> {
+                    link.deliver(new JmsFields().with(JmsField.ITEMS, items));
+                    connection.unsentBytes -= bytes;
+                    unsentBytes -= bytes;
+                    if (!throttled.isEmpty()) {
+                        resumeThrottled();
+                        wakeUp.run();
+                    }
+                });
     }
 }

@@ -156,11 +156,10 @@ final class Publisher {
                         Destination.NO_OWNER,
                         SubscriptionSpec.BRIDGE_CLIENT_ID);
         if (!plan.targets.stream()
-                .allMatch(
-                        target ->
-                                !target.awaitsCopies()
-                                        && target.accepts(1, plan.bytes)
-                                        && storage.refusalOf(target) == null)) {
+                .allMatch(target ->
+                        !target.awaitsCopies()
+                                && target.accepts(1, plan.bytes)
+                                && storage.refusalOf(target) == null)) {
             return false;
         }
         List<Long> chunks = new ArrayList<>();

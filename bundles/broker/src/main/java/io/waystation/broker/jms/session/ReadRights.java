@@ -87,10 +87,8 @@ final class ReadRights {
                             : List.of(rule));
         }
         return names.stream()
-                .filter(
-                        name ->
-                                pattern.matches(name)
-                                        && !rights.topics().of(name).includes(Permission.SUB))
+                .filter(name ->
+                        pattern.matches(name) && !rights.topics().of(name).includes(Permission.SUB))
                 .findFirst()
                 .orElse(null);
     }

@@ -259,18 +259,17 @@ public final class TailMessages {
             unstaged.removeIf(serial -> staged.remove(serial) != null);
             newlyStaged.values().retainAll(pending.keySet());
             staged.putAll(newlyStaged);
-            visible.forEach(
-                    (id, message) -> {
-                        List<Long> chunks = pending.remove(id);
-                        if (chunks != null) {
-                            sends.add(new Send(id, chunks));
-                        } else if (id < start
-                                && !beforeLog.containsKey(id)
-                                && mayBeUnstaged(message)
-                                && message.failures() == 0) {
-                            collectEarlier(id, sends);
-                        }
-                    });
+            visible.forEach((id, message) -> {
+                List<Long> chunks = pending.remove(id);
+                if (chunks != null) {
+                    sends.add(new Send(id, chunks));
+                } else if (id < start
+                        && !beforeLog.containsKey(id)
+                        && mayBeUnstaged(message)
+                        && message.failures() == 0) {
+                    collectEarlier(id, sends);
+                }
+            });
             released.removeAll(relocated);
             released.forEach(pending::remove);
         }

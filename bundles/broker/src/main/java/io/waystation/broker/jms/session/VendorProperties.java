@@ -18,14 +18,12 @@ record VendorProperties(IgnoredProperties advice) {
         if (properties == null) {
             return;
         }
-        properties.forEach(
-                (name, value) -> {
-                    if (isIgnored(name, value, destination, envelope)) {
-                        advice.report(
-                                name,
-                                () -> sender.describe() + " sends to the " + destination.address());
-                    }
-                });
+        properties.forEach((name, value) -> {
+            if (isIgnored(name, value, destination, envelope)) {
+                advice.report(
+                        name, () -> sender.describe() + " sends to the " + destination.address());
+            }
+        });
     }
 
     private static boolean isIgnored(

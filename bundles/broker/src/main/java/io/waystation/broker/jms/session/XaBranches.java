@@ -128,12 +128,9 @@ public final class XaBranches {
         List<JmsFields> items =
                 inDoubt().stream()
                         .filter(branch -> caller.mayActFor(branch.user))
-                        .map(
-                                branch ->
-                                        new JmsFields()
-                                                .with(
-                                                        JmsField.XID,
-                                                        HexFormat.of().parseHex(branch.xid)))
+                        .map(branch ->
+                                new JmsFields()
+                                        .with(JmsField.XID, HexFormat.of().parseHex(branch.xid)))
                         .toList();
         return new JmsFields().with(JmsField.ITEMS, items);
     }

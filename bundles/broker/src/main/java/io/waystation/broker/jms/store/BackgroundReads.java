@@ -130,10 +130,9 @@ public final class BackgroundReads {
         }
 
         private void fail(RuntimeException cause) {
-            finish(
-                    () -> {
-                        throw cause;
-                    });
+            finish(() -> {
+                throw cause;
+            });
         }
 
         private void finish(Runnable outcome) {

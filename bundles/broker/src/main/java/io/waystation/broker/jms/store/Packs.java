@@ -69,11 +69,10 @@ public final class Packs {
         changed.add(pack);
         if (!isSaveScheduled) {
             isSaveScheduled = true;
-            rows.beforeFlush(
-                    () -> {
-                        isSaveScheduled = false;
-                        save();
-                    });
+            rows.beforeFlush(() -> {
+                isSaveScheduled = false;
+                save();
+            });
         }
     }
 

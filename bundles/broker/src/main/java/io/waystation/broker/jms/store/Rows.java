@@ -195,11 +195,10 @@ public final class Rows implements RowSource {
         unflushedBytes = 0;
         commitActions.clear();
         Completion completion =
-                completion(
-                        () -> {
-                            pending.committed(changes);
-                            actions.forEach(Runnable::run);
-                        });
+                completion(() -> {
+                    pending.committed(changes);
+                    actions.forEach(Runnable::run);
+                });
         if (changes.isEmpty() && export == null) {
             log.awaitCommit(completion);
         } else {

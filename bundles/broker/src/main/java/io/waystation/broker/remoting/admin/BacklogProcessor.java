@@ -99,13 +99,12 @@ public final class BacklogProcessor {
             if (settings != null) {
                 messages +=
                         IntStream.of(context.view().queues().ids(settings))
-                                .mapToLong(
-                                        id ->
-                                                messagesFrom(
-                                                        context.view().queue(settings, id),
-                                                        context.view()
-                                                                .queues()
-                                                                .unreadFrom(group, settings, id)))
+                                .mapToLong(id ->
+                                        messagesFrom(
+                                                context.view().queue(settings, id),
+                                                context.view()
+                                                        .queues()
+                                                        .unreadFrom(group, settings, id)))
                                 .sum();
             }
         }

@@ -309,14 +309,13 @@ public final class DeadLetterProcessor {
                                     channel.respond(Refusals.response(request, refusal));
                                 }
                             });
-            copies.forEach(
-                    (target, share) -> {
-                        SendCommand send = new OrderedCopies(target.topic, share.drafts, stored);
-                        if (marks != null) {
-                            send.setEffect(log.marking(marks, share.offsets));
-                        }
-                        sendQueue.send(send);
-                    });
+            copies.forEach((target, share) -> {
+                SendCommand send = new OrderedCopies(target.topic, share.drafts, stored);
+                if (marks != null) {
+                    send.setEffect(log.marking(marks, share.offsets));
+                }
+                sendQueue.send(send);
+            });
         }
     }
 

@@ -122,15 +122,14 @@ public final class MemberProcessor {
 
     private static void relay(
             RemotingChannel channel, RemotingCommand request, Member to, RemotingCommand relayed) {
-        var unused =
+        var _ =
                 to.channel()
                         .call(relayed, TIMEOUT_MS)
-                        .whenComplete(
-                                (reply, failure) ->
-                                        channel.respond(
-                                                failure == null
-                                                        ? relayedResponse(request, reply)
-                                                        : failureResponse(request, to, failure)));
+                        .whenComplete((reply, failure) ->
+                                channel.respond(
+                                        failure == null
+                                                ? relayedResponse(request, reply)
+                                                : failureResponse(request, to, failure)));
     }
 
     private static RemotingCommand relayedResponse(RemotingCommand request, RemotingCommand reply) {
@@ -173,13 +172,12 @@ public final class MemberProcessor {
                 targets.stream()
                         .map(member -> queryOffsets(member, topic, group, offsets))
                         .toArray(CompletableFuture<?>[]::new);
-        var unused =
+        var _ =
                 CompletableFuture.allOf(replies)
-                        .whenComplete(
-                                (all, failure) ->
-                                        channel.respond(
-                                                request.response(ResponseCode.SUCCESS)
-                                                        .withBody(ConsumerStatus.encode(offsets))));
+                        .whenComplete((all, failure) ->
+                                channel.respond(
+                                        request.response(ResponseCode.SUCCESS)
+                                                .withBody(ConsumerStatus.encode(offsets))));
     }
 
     /**
@@ -197,13 +195,12 @@ public final class MemberProcessor {
                         .add("group", group);
         return member.channel()
                 .call(query, TIMEOUT_MS)
-                .thenAccept(
-                        reply -> {
-                            byte[] body = reply.bodyBytes();
-                            reply.release();
-                            if (reply.code() == ResponseCode.SUCCESS && body.length > 0) {
-                                offsets.put(member.clientId(), ConsumerStatus.decodeMember(body));
-                            }
-                        });
+                .thenAccept(reply -> {
+                    byte[] body = reply.bodyBytes();
+                    reply.release();
+                    if (reply.code() == ResponseCode.SUCCESS && body.length > 0) {
+                        offsets.put(member.clientId(), ConsumerStatus.decodeMember(body));
+                    }
+                });
     }
 }

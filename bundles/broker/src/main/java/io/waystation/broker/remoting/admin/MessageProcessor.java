@@ -108,10 +108,8 @@ public final class MessageProcessor {
         ByteBuffer half =
                 request.has(WaystationRequestCode.HALF_FIELD)
                         ? context.view()
-                                .findHalf(
-                                        each ->
-                                                matchesQuery(
-                                                        new StoredMessage().wrap(each, 0), header))
+                                .findHalf(each ->
+                                        matchesQuery(new StoredMessage().wrap(each, 0), header))
                         : null;
         MessageFinder finder = context.view().finder();
         int max = Math.clamp(header.maxNum(), 1, FOUND_MAX);

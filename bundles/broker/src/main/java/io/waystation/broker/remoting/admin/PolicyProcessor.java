@@ -145,14 +145,10 @@ record PolicyProcessor(PolicyCommands commands, GroupView view, Sessions session
     private Stream<String> unseenReaders(String name) {
         TopicSettings topic = Objects.requireNonNull(view.topic(name));
         return sessions.subscribers(name).stream()
-                .filter(
-                        group ->
-                                Stream.ofNullable(sessions.consumers(group))
-                                                .anyMatch(ConsumerSession::isBroadcasting)
-                                        || IntStream.range(0, topic.queues())
-                                                .allMatch(
-                                                        id ->
-                                                                view.offset(group, topic.queue(id))
-                                                                        < 0));
+                .filter(group ->
+                        Stream.ofNullable(sessions.consumers(group))
+                                        .anyMatch(ConsumerSession::isBroadcasting)
+                                || IntStream.range(0, topic.queues())
+                                        .allMatch(id -> view.offset(group, topic.queue(id)) < 0));
     }
 }

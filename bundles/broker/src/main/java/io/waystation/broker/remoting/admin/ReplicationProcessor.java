@@ -103,16 +103,15 @@ public final class ReplicationProcessor {
         return ReplicationStatus.encodeMaster(
                 status.appendedPosition(),
                 now.entrySet().stream()
-                        .map(
-                                follower -> {
-                                    NodeId node = follower.getKey();
-                                    long position = follower.getValue();
-                                    return new ReplicationStatus.Follower(
-                                            address(node),
-                                            position,
-                                            position - earlier.getOrDefault(node, position),
-                                            status.inSync().contains(node));
-                                })
+                        .map(follower -> {
+                            NodeId node = follower.getKey();
+                            long position = follower.getValue();
+                            return new ReplicationStatus.Follower(
+                                    address(node),
+                                    position,
+                                    position - earlier.getOrDefault(node, position),
+                                    status.inSync().contains(node));
+                        })
                         .toList());
     }
 

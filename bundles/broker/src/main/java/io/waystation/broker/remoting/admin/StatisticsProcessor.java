@@ -180,13 +180,12 @@ public final class StatisticsProcessor {
 
     private static List<ClientConnection> connections(Collection<Member> members) {
         return members.stream()
-                .map(
-                        member ->
-                                new ClientConnection(
-                                        member.clientId(),
-                                        HostAddress.of(member.channel().remoteAddress()).toString(),
-                                        member.language(),
-                                        member.version()))
+                .map(member ->
+                        new ClientConnection(
+                                member.clientId(),
+                                HostAddress.of(member.channel().remoteAddress()).toString(),
+                                member.language(),
+                                member.version()))
                 .toList();
     }
 }

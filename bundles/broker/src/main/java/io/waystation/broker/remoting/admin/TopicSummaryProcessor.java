@@ -156,10 +156,8 @@ public record TopicSummaryProcessor(
     /** A policy that keeps messages until they are consumed also lifts the group's limits. */
     private static String origin(TopicPolicies all, String topic, String limit) {
         return (limit.equals("quota") ? all.quotaOf(topic) : all.retentionOf(topic))
-                .filter(
-                        policy ->
-                                policy.fields().containsKey(limit)
-                                        || policy.consumedAgeMs() != null)
+                .filter(policy ->
+                        policy.fields().containsKey(limit) || policy.consumedAgeMs() != null)
                 .map(TopicPolicy::pattern)
                 .orElse("");
     }

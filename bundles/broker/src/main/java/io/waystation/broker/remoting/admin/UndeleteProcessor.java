@@ -38,12 +38,11 @@ public record UndeleteProcessor(
                         listing.items().stream()
                                 .map(UndeleteCommands.Item::deletion)
                                 .filter(each -> each.subject() instanceof Deletion.OfTopic)
-                                .forEach(
-                                        each ->
-                                                pending.put(
-                                                        each.id(),
-                                                        storage.pendingWithoutTopic(
-                                                                each.subject().name())));
+                                .forEach(each ->
+                                        pending.put(
+                                                each.id(),
+                                                storage.pendingWithoutTopic(
+                                                        each.subject().name())));
                         context.read(
                                 channel,
                                 request,
@@ -64,13 +63,10 @@ public record UndeleteProcessor(
         Map<String, String> table = new LinkedHashMap<>();
         table.put("windowMs", Long.toString(listing.windowMs()));
         listing.items()
-                .forEach(
-                        item ->
-                                table.put(
-                                        Long.toString(item.deletion().id()),
-                                        describe(
-                                                item,
-                                                pending.getOrDefault(item.deletion().id(), 0L))));
+                .forEach(item ->
+                        table.put(
+                                Long.toString(item.deletion().id()),
+                                describe(item, pending.getOrDefault(item.deletion().id(), 0L))));
         return TextTable.encode(table);
     }
 
@@ -96,12 +92,11 @@ public record UndeleteProcessor(
     /** Counts the stored messages of a topic, or those that a consumer group has not read. */
     private long messages(Deletion.Subject subject) {
         return subject.firstOffsets(context.view().queues()::ids).entrySet().stream()
-                .mapToLong(
-                        each -> {
-                            QueueIndex queue = context.view().queue(each.getKey());
-                            long from = Math.max(each.getValue(), queue.minOffset());
-                            return Math.max(0, queue.nextOffset() - from - queue.holesFrom(from));
-                        })
+                .mapToLong(each -> {
+                    QueueIndex queue = context.view().queue(each.getKey());
+                    long from = Math.max(each.getValue(), queue.minOffset());
+                    return Math.max(0, queue.nextOffset() - from - queue.holesFrom(from));
+                })
                 .sum();
     }
 }

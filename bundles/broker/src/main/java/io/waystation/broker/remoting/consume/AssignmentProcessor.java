@@ -96,25 +96,23 @@ public final class AssignmentProcessor {
             throw BrokerContext.noTopic(topic);
         }
         List<MessageQueue> queues = new ArrayList<>();
-        groups.forEach(
-                (group, route) -> {
-                    if ((route.permissions() & QueueData.PERM_READ) != 0) {
-                        for (int id = 0; id < route.readQueues(); id++) {
-                            queues.add(new MessageQueue(topic, group.value(), id));
-                        }
-                    }
-                });
+        groups.forEach((group, route) -> {
+            if ((route.permissions() & QueueData.PERM_READ) != 0) {
+                for (int id = 0; id < route.readQueues(); id++) {
+                    queues.add(new MessageQueue(topic, group.value(), id));
+                }
+            }
+        });
         return queues;
     }
 
     private static List<MessageQueue> everyQueueOfEachGroup(List<MessageQueue> all) {
         return all.stream()
-                .map(
-                        queue ->
-                                new MessageQueue(
-                                        queue.topic(),
-                                        queue.brokerName(),
-                                        QueryAssignmentResponse.ALL_QUEUES))
+                .map(queue ->
+                        new MessageQueue(
+                                queue.topic(),
+                                queue.brokerName(),
+                                QueryAssignmentResponse.ALL_QUEUES))
                 .distinct()
                 .toList();
     }

@@ -250,11 +250,8 @@ final class PendingPop extends PopCommand {
         deferred.forEach(each -> write(each.get()));
         RemotingCommand response = response(ResponseCode.SUCCESS, popTimeMs(), remaining());
         List<PopResponseHeader.Offsets> queues = new ArrayList<>();
-        offsets.forEach(
-                (queue, of) ->
-                        queues.add(
-                                new PopResponseHeader.Offsets(
-                                        queue.retryMark(), queue.queueId, of)));
+        offsets.forEach((queue, of) ->
+                queues.add(new PopResponseHeader.Offsets(queue.retryMark(), queue.queueId, of)));
         String attempts = attemptsBefore.isEmpty() ? null : attemptsBefore.toString();
         origin.channel.respond(
                 PopResponseHeader.writeOffsets(response, queues, attempts).withBody(body));

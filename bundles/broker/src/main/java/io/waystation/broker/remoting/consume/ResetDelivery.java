@@ -144,11 +144,10 @@ public final class ResetDelivery {
             return;
         }
         Map<MessageQueue, Long> offsets = new LinkedHashMap<>();
-        queues.forEach(
-                (queue, reset) -> {
-                    reset.inform(member.channel());
-                    offsets.put(queue, reset.offset());
-                });
+        queues.forEach((queue, reset) -> {
+            reset.inform(member.channel());
+            offsets.put(queue, reset.offset());
+        });
         member.channel()
                 .sendOneWay(
                         RemotingCommand.request(RequestCode.RESET_CONSUMER_CLIENT_OFFSET)

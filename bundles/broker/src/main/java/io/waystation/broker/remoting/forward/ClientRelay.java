@@ -188,14 +188,13 @@ final class ClientRelay {
 
     private void send(RemotingChannel open, ForwardedRequest request) {
         request.sendTo(open)
-                .whenComplete(
-                        (response, failure) -> {
-                            if (failure == null) {
-                                responded(request, response);
-                            } else {
-                                request.fail(refusal(failure));
-                            }
-                        });
+                .whenComplete((response, failure) -> {
+                    if (failure == null) {
+                        responded(request, response);
+                    } else {
+                        request.fail(refusal(failure));
+                    }
+                });
     }
 
     private synchronized void responded(ForwardedRequest request, RemotingCommand response) {

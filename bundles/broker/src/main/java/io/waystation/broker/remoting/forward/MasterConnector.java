@@ -48,12 +48,11 @@ public final class MasterConnector implements AutoCloseable {
                                 .add("clientID", "relay"),
                         client.remoteAddress());
         return remoting.connect(Addresses.parse(address), CONNECT_MS_MAX)
-                .thenApply(
-                        master -> {
-                            master.attach(Client.class, new Client(client));
-                            master.sendOneWay(first);
-                            return master;
-                        });
+                .thenApply(master -> {
+                    master.attach(Client.class, new Client(client));
+                    master.sendOneWay(first);
+                    return master;
+                });
     }
 
     private static void passToClient(RemotingChannel master, RemotingCommand request) {
@@ -63,13 +62,11 @@ public final class MasterConnector implements AutoCloseable {
             return;
         }
         int opaque = request.opaque();
-        var unused =
+        var _ =
                 client.call(request.retain(), TIMEOUT_MS)
-                        .exceptionally(
-                                _ ->
-                                        request.response(
-                                                ResponseCode.SYSTEM_ERROR,
-                                                "the client did not respond"))
+                        .exceptionally(_ ->
+                                request.response(
+                                        ResponseCode.SYSTEM_ERROR, "the client did not respond"))
                         .thenAccept(response -> master.respond(response.withOpaque(opaque)));
     }
 

@@ -73,10 +73,9 @@ final class MasterLocator {
     String address() {
         boolean isHere = isHere();
         return replicas()
-                .filter(
-                        route ->
-                                route.brokerId() == BrokerOptions.Replicas.MASTER_ID
-                                        && isOwn(route) == isHere)
+                .filter(route ->
+                        route.brokerId() == BrokerOptions.Replicas.MASTER_ID
+                                && isOwn(route) == isHere)
                 .map(BrokerRoute::address)
                 .findFirst()
                 .orElse(site.fence().primaryAddress());

@@ -93,10 +93,8 @@ public final class JmsHome {
         for (GroupName group : topology.clusterGroups()) {
             if (!group.equals(self)
                     && routes.replicas(group).stream()
-                            .noneMatch(
-                                    replica ->
-                                            replica.brokerId()
-                                                    == BrokerOptions.Replicas.MASTER_ID)) {
+                            .noneMatch(replica ->
+                                    replica.brokerId() == BrokerOptions.Replicas.MASTER_ID)) {
                 return "The first use of JMS requires a master in every broker group; "
                         + group
                         + " has none";
@@ -122,10 +120,8 @@ public final class JmsHome {
      */
     private boolean isCandidate() {
         return isFirst()
-                && rivals().noneMatch(
-                                rival ->
-                                        rival.getValue().equals(ESTABLISHED)
-                                                || rival.getKey().compareTo(self) < 0);
+                && rivals().noneMatch(rival ->
+                        rival.getValue().equals(ESTABLISHED) || rival.getKey().compareTo(self) < 0);
     }
 
     private boolean isFirst() {

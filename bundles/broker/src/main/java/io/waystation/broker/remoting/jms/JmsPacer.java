@@ -98,12 +98,11 @@ final class JmsPacer {
                         respond.run();
                     }
                 };
-        messages.forEach(
-                (limiter, count) -> {
-                    if (debts.charge(limiter, count, paid)) {
-                        paid.run();
-                    }
-                });
+        messages.forEach((limiter, count) -> {
+            if (debts.charge(limiter, count, paid)) {
+                paid.run();
+            }
+        });
         checkLater();
     }
 

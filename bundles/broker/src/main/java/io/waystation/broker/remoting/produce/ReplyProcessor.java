@@ -93,32 +93,27 @@ public final class ReplyProcessor {
             SendRequestHeader header,
             String client,
             RemotingChannel requester) {
-        var unused =
+        var _ =
                 requester
                         .call(pushed(channel, request, header), TIMEOUT_MS)
-                        .whenComplete(
-                                (response, failure) -> {
-                                    boolean isAccepted =
-                                            failure == null
-                                                    && response.code() == ResponseCode.SUCCESS;
-                                    if (failure == null) {
-                                        response.release();
-                                    }
-                                    if (isAccepted) {
-                                        channel.respond(
-                                                SendResponseHeader.write(
-                                                        request.response(ResponseCode.SUCCESS),
-                                                        "0",
-                                                        header.queueId(),
-                                                        0,
-                                                        null));
-                                    } else {
-                                        refuse(
-                                                channel,
-                                                request,
-                                                "client " + client + " did not accept it");
-                                    }
-                                });
+                        .whenComplete((response, failure) -> {
+                            boolean isAccepted =
+                                    failure == null && response.code() == ResponseCode.SUCCESS;
+                            if (failure == null) {
+                                response.release();
+                            }
+                            if (isAccepted) {
+                                channel.respond(
+                                        SendResponseHeader.write(
+                                                request.response(ResponseCode.SUCCESS),
+                                                "0",
+                                                header.queueId(),
+                                                0,
+                                                null));
+                            } else {
+                                refuse(channel, request, "client " + client + " did not accept it");
+                            }
+                        });
     }
 
     private RemotingCommand pushed(

@@ -80,7 +80,7 @@ final class SendPacer {
                 () -> {
                     // Submit it before removing it, so that no new send overtakes it in between.
                     queue.getFirst().submit.run();
-                    Waiting unused = remove(limiter, queue, true);
+                    Waiting _ = remove(limiter, queue, true);
                 },
                 () ->
                         remove(limiter, queue, false)

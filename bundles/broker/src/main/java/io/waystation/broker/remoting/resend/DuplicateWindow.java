@@ -117,9 +117,8 @@ final class DuplicateWindow {
             }
         }
         Division division =
-                new Division(
-                        (position, isAcknowledged) ->
-                                claims.release(claimed.keySet(), position, isAcknowledged));
+                new Division((position, isAcknowledged) ->
+                        claims.release(claimed.keySet(), position, isAcknowledged));
         Map<Long, Identity> newest = HashMap.newHashMap(drafts.size());
         try {
             for (int i = 0; i < drafts.size(); i++) {

@@ -20,6 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /** The members and subscriptions of a consumer group, as reported in heartbeats. Thread-safe. */
+@SuppressWarnings("ReferenceEquality") // identity is meant
 public final class ConsumerSession {
     private final Map<String, Member> members = new TreeMap<>();
     private final Map<String, Set<String>> topicsOfMembers = new HashMap<>();

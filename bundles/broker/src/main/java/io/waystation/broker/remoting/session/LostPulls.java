@@ -163,20 +163,15 @@ final class LostPulls {
         }
         remindedNs = nowNs;
         losses.values().removeIf(loss -> nowNs - loss.sinceNs > KEEP_NS);
-        losses.forEach(
-                (group, loss) -> {
-                    long done =
-                            loss.released.values().stream()
-                                    .filter(count -> count > loss.topics)
-                                    .count();
-                    if (isRecent(loss) && done < loss.members.size()) {
-                        loss.members
-                                .values()
-                                .forEach(
-                                        member ->
-                                                Sessions.requestRebalance(member.channel(), group));
-                    }
-                });
+        losses.forEach((group, loss) -> {
+            long done =
+                    loss.released.values().stream().filter(count -> count > loss.topics).count();
+            if (isRecent(loss) && done < loss.members.size()) {
+                loss.members
+                        .values()
+                        .forEach(member -> Sessions.requestRebalance(member.channel(), group));
+            }
+        });
     }
 
     private boolean isRecent(@Nullable Loss loss) {

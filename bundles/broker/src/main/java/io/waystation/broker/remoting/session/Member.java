@@ -14,6 +14,7 @@ import java.util.function.Supplier;
  * @param zoneSupplier supplies the client's current zone, which changes if an operator remaps its
  *     network
  */
+@SuppressWarnings("ReferenceEquality") // identity is meant
 public record Member(
         String clientId,
         RemotingChannel channel,

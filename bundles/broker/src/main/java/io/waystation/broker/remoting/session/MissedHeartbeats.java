@@ -41,7 +41,7 @@ public final class MissedHeartbeats {
         if (member == null || !inFlight.add(channel)) {
             return;
         }
-        var unused =
+        var _ =
                 channel.call(
                                 RemotingCommand.request(RequestCode.GET_CONSUMER_RUNNING_INFO)
                                         .add("consumerGroup", group)

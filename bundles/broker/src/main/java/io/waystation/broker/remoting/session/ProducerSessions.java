@@ -18,6 +18,7 @@ import java.util.function.Predicate;
  * Tracks the connections on which producers can be reached, for transaction checks and replies. The
  * state is kept in memory only. Thread-safe.
  */
+@SuppressWarnings("ReferenceEquality") // identity is meant
 public final class ProducerSessions {
     private final Consumer<RemotingChannel> watch;
 

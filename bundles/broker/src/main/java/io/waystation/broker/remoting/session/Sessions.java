@@ -39,6 +39,7 @@ import java.util.stream.Collectors;
  * Tracks the connected members of consumer groups, based on their heartbeats, and passes those of
  * producers on. The state is kept in memory only. Thread-safe.
  */
+@SuppressWarnings("ReferenceEquality") // identity is meant
 public final class Sessions {
     private static final Logger LOG = LoggerFactory.getLogger(Sessions.class);
     private static final long EXPIRY_NS = TimeUnit.SECONDS.toNanos(120);
@@ -208,14 +209,13 @@ public final class Sessions {
     public void elected() {
         Map<String, Set<String>> known = new HashMap<>();
         view.groups().forEach(group -> known.put(group.name(), Set.of()));
-        consumers.forEach(
-                (group, session) ->
-                        known.computeIfPresent(
-                                group,
-                                (name, empty) ->
-                                        session.members().stream()
-                                                .map(Member::clientId)
-                                                .collect(Collectors.toSet())));
+        consumers.forEach((group, session) ->
+                known.computeIfPresent(
+                        group,
+                        (name, empty) ->
+                                session.members().stream()
+                                        .map(Member::clientId)
+                                        .collect(Collectors.toSet())));
         returning.elected(clock.monotonicNs(), known);
         consumers.forEach((group, session) -> lostPulls.add(group, session, session.members()));
     }
@@ -246,28 +246,26 @@ public final class Sessions {
 
     private void disconnected(RemotingChannel channel) {
 
-        consumers.forEach(
-                (group, session) -> {
-                    Member member = member(channel, group);
-                    if (session.remove(channel)) {
-                        lostPulls.add(group, session, member == null ? List.of() : List.of(member));
-                        changed(group);
-                    }
-                });
+        consumers.forEach((group, session) -> {
+            Member member = member(channel, group);
+            if (session.remove(channel)) {
+                lostPulls.add(group, session, member == null ? List.of() : List.of(member));
+                changed(group);
+            }
+        });
         producers.disconnected(channel);
     }
 
     /** Removes the members that have not sent a heartbeat for two minutes. */
     public void expire() {
         long since = clock.monotonicNs() - EXPIRY_NS;
-        consumers.forEach(
-                (group, session) -> {
-                    List<Member> expired = session.removeUnseenSince(since);
-                    if (!expired.isEmpty()) {
-                        expired.forEach(member -> member.channel().close());
-                        changed(group);
-                    }
-                });
+        consumers.forEach((group, session) -> {
+            List<Member> expired = session.removeUnseenSince(since);
+            if (!expired.isEmpty()) {
+                expired.forEach(member -> member.channel().close());
+                changed(group);
+            }
+        });
         resets.expire(consumers::containsKey);
         producers.removeUnseenSince(since);
     }
@@ -309,12 +307,11 @@ public final class Sessions {
         if (!now.equals(situation)) {
             boolean haveMoved = !now.networks().equals(situation.networks());
             situation = now;
-            consumers.forEach(
-                    (group, session) -> {
-                        if (session.updateServedZone(now) || haveMoved) {
-                            notifyMembers(group);
-                        }
-                    });
+            consumers.forEach((group, session) -> {
+                if (session.updateServedZone(now) || haveMoved) {
+                    notifyMembers(group);
+                }
+            });
         }
     }
 

@@ -10,6 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * members in another zone. When their own zone is served again, they resume at the offset that the
  * other zone committed, and their commits of older offsets are ignored. Thread-safe.
  */
+@SuppressWarnings("ReferenceEquality") // identity is meant
 public final class StandbyConsumers {
     private static final int ENTRIES_MAX = 100_000;
     private static final long ON_STANDBY = -1;

@@ -52,11 +52,10 @@ final class Dispute {
      */
     boolean isLost(long appliedPosition) {
         return opponents()
-                .anyMatch(
-                        vote ->
-                                isDroppedRecord(vote)
-                                        ? vote.appliedPosition > appliedPosition
-                                        : outvotes(vote));
+                .anyMatch(vote ->
+                        isDroppedRecord(vote)
+                                ? vote.appliedPosition > appliedPosition
+                                : outvotes(vote));
     }
 
     /**

@@ -169,17 +169,14 @@ final class DivergenceRepair {
      */
     private Set<NodeId> remaining(Map<NodeId, Response> peers) {
         Set<NodeId> remaining = new TreeSet<>();
-        peers.forEach(
-                (node, response) -> {
-                    boolean stopsLater = rounds > SETTLING_ROUNDS && node.compareTo(self) > 0;
-                    boolean isInSync =
-                            peers.values().stream().anyMatch(peer -> peer.inSync().contains(node));
-                    if (isInSync
-                            && response.hasMaster()
-                            && (!response.isDiverged() || stopsLater)) {
-                        remaining.add(node);
-                    }
-                });
+        peers.forEach((node, response) -> {
+            boolean stopsLater = rounds > SETTLING_ROUNDS && node.compareTo(self) > 0;
+            boolean isInSync =
+                    peers.values().stream().anyMatch(peer -> peer.inSync().contains(node));
+            if (isInSync && response.hasMaster() && (!response.isDiverged() || stopsLater)) {
+                remaining.add(node);
+            }
+        });
         return remaining;
     }
 

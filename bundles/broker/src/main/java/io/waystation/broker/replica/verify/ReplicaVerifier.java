@@ -135,13 +135,12 @@ public final class ReplicaVerifier implements AutoCloseable {
      */
     public CatchUpResult awaitCaughtUp(long masterTimeoutMs, long timeoutMs) {
         CatchUp wait = new CatchUp();
-        executor.execute(
-                () -> {
-                    if (repair == null && !wait.poll(local.view().status())) {
-                        requestId++;
-                        catchUps.add(wait);
-                    }
-                });
+        executor.execute(() -> {
+            if (repair == null && !wait.poll(local.view().status())) {
+                requestId++;
+                catchUps.add(wait);
+            }
+        });
         wait.result()
                 .copy()
                 .completeOnTimeout(false, masterTimeoutMs, TimeUnit.MILLISECONDS)
@@ -195,15 +194,12 @@ public final class ReplicaVerifier implements AutoCloseable {
             return;
         }
         detector.endRound()
-                .ifPresent(
-                        index -> {
-                            beginRepair(index);
-                            store.log()
-                                    .meta()
-                                    .put(
-                                            DIVERGED,
-                                            ByteBuffer.allocate(Long.BYTES).putLong(index).array());
-                        });
+                .ifPresent(index -> {
+                    beginRepair(index);
+                    store.log()
+                            .meta()
+                            .put(DIVERGED, ByteBuffer.allocate(Long.BYTES).putLong(index).array());
+                });
     }
 
     private void actOnDamage(StoreDamage found) {

@@ -189,10 +189,8 @@ final class TimerTest {
         recall(dueMs, "k1");
         group.executor.run();
         group.drainEvents()
-                .forEach(
-                        event ->
-                                assertTrue(
-                                        event.equals("k1 done") || event.endsWith("OVER"), event));
+                .forEach(event ->
+                        assertTrue(event.equals("k1 done") || event.endsWith("OVER"), event));
         group.advanceMs(5_000);
         assertEquals(List.of("stays"), group.bodies("T", 1));
         recall(dueMs, "k2");

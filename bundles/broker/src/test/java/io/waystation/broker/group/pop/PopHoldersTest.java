@@ -61,11 +61,8 @@ final class PopHoldersTest extends PopFixture {
         PopProbe held = hold(ORDERED);
         confirm(HOLDER.response());
         held.receipts()
-                .forEach(
-                        receipt ->
-                                group.engine
-                                        .pops()
-                                        .renew(receipt, 5_000, true, group.reply("returned")));
+                .forEach(receipt ->
+                        group.engine.pops().renew(receipt, 5_000, true, group.reply("returned")));
         runFor(7, HOLDER.client());
         assertEquals(2, pop(ORDERED).bodies.size());
     }

@@ -87,11 +87,8 @@ final class PopTest extends PopFixture {
         List<PopReceipt> receipts = pop(2).receipts();
         for (int renewal = 0; renewal < 3; renewal++) {
             group.advanceMs(INVISIBLE_MS - 1_000);
-            receipts.forEach(
-                    each ->
-                            group.engine
-                                    .pops()
-                                    .renew(each, INVISIBLE_MS, false, group.reply("renewed")));
+            receipts.forEach(each ->
+                    group.engine.pops().renew(each, INVISIBLE_MS, false, group.reply("renewed")));
             group.executor.run();
         }
         acknowledge(receipts.subList(0, 1));

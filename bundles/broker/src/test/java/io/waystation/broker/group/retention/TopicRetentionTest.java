@@ -213,12 +213,8 @@ final class TopicRetentionTest extends RetentionFixture {
         group.advanceMs(10 * MINUTE_MS);
         send(1, "T");
         PolicyCommands.Effect effect =
-                effect(
-                        reply ->
-                                commands()
-                                        .preview(
-                                                List.of(TopicPolicy.parse("T*", "age=5min")),
-                                                reply));
+                effect(reply ->
+                        commands().preview(List.of(TopicPolicy.parse("T*", "age=5min")), reply));
         assertEquals(10, effect.messages());
         assertEquals("6 in topic T (consumer group g)", effect.unread().describe());
         assertEquals(List.of(11), after(1, "T"));

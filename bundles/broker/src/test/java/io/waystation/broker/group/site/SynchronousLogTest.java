@@ -89,7 +89,7 @@ final class SynchronousLogTest extends PopFixture {
     void suppressesEarlyAcknowledgementsFromTheRecordThatRequiresTheMirror() {
         waive();
         group.store.log().hold(true);
-        var unused = authority().requireMirror(1);
+        var _ = authority().requireMirror(1);
         send("a");
         group.listener().onAcknowledged(group.store.log().bounds().endPosition());
         group.executor.run();

@@ -110,12 +110,8 @@ final class RemovalsTest extends StorageFixture {
         StateChanges changes = new StateChanges();
         Removal.apply(ByteBuffer.wrap(HexFormat.of().parseHex(ENTRY)), changes);
         List<String> rows = new ArrayList<>();
-        changes.forEach(
-                (key, value) ->
-                        rows.add(
-                                HexFormat.of().formatHex(key)
-                                        + " "
-                                        + HexFormat.of().formatHex(value)));
+        changes.forEach((key, value) ->
+                rows.add(HexFormat.of().formatHex(key) + " " + HexFormat.of().formatHex(value)));
         assertEquals(List.of("52540006de3f837829bc51d4 " + ENTRY), rows);
     }
 
@@ -130,14 +126,13 @@ final class RemovalsTest extends StorageFixture {
 
     private List<String> records() {
         return listing().removals().stream()
-                .map(
-                        each ->
-                                "%s %s %d %d"
-                                        .formatted(
-                                                each.key().cause().name(),
-                                                each.key().origin(),
-                                                each.messages(),
-                                                each.unread()))
+                .map(each ->
+                        "%s %s %d %d"
+                                .formatted(
+                                        each.key().cause().name(),
+                                        each.key().origin(),
+                                        each.messages(),
+                                        each.unread()))
                 .sorted()
                 .toList();
     }

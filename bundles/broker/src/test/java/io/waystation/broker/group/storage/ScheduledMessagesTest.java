@@ -99,10 +99,7 @@ final class ScheduledMessagesTest extends StorageFixture {
     }
 
     private Page step(String topic, long from, long to, boolean discards) {
-        return group.result(
-                reply ->
-                        group.engine
-                                .scheduled()
-                                .step(topic, from, to, discards ? "ann" : null, reply));
+        return group.result(reply ->
+                group.engine.scheduled().step(topic, from, to, discards ? "ann" : null, reply));
     }
 }

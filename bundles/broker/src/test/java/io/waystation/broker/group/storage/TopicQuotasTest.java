@@ -178,14 +178,11 @@ final class TopicQuotasTest extends StorageFixture {
         store("large", 12);
         store("little", 2);
         PolicyCommands.Effect effect =
-                group.result(
-                        reply ->
-                                group.engine
-                                        .retention()
-                                        .policies()
-                                        .preview(
-                                                List.of(TopicPolicy.parse("l*", TEN_MESSAGES)),
-                                                reply));
+                group.result(reply ->
+                        group.engine
+                                .retention()
+                                .policies()
+                                .preview(List.of(TopicPolicy.parse("l*", TEN_MESSAGES)), reply));
         assertEquals(List.of("large"), effect.details().refused());
     }
 

@@ -71,12 +71,11 @@ public final class ConfigCommand extends CommandGroup {
         private static String actual(JsonNode byNode) {
             StringBuilder text = new StringBuilder();
             byNode.properties()
-                    .forEach(
-                            node ->
-                                    text.append(text.isEmpty() ? "" : " ")
-                                            .append(node.getKey())
-                                            .append('=')
-                                            .append(orNone(node.getValue())));
+                    .forEach(node ->
+                            text.append(text.isEmpty() ? "" : " ")
+                                    .append(node.getKey())
+                                    .append('=')
+                                    .append(orNone(node.getValue())));
             return text.toString();
         }
     }
@@ -172,14 +171,13 @@ public final class ConfigCommand extends CommandGroup {
             for (JsonNode revision : history) {
                 ArrayNode changes = JsonNodeFactory.instance.arrayNode();
                 revision.path("changes")
-                        .forEach(
-                                change ->
-                                        changes.add(
-                                                change.path("key").asText()
-                                                        + ":"
-                                                        + orNone(change.path("before"))
-                                                        + ">"
-                                                        + orNone(change.path("after"))));
+                        .forEach(change ->
+                                changes.add(
+                                        change.path("key").asText()
+                                                + ":"
+                                                + orNone(change.path("before"))
+                                                + ">"
+                                                + orNone(change.path("after"))));
                 lines.addObject()
                         .put("revision", revision.path("number").asLong())
                         .put(

@@ -86,12 +86,11 @@ final class RecoverCommand implements Callable<Integer> {
         boolean isPreview = isDryRun || !isConfirmed;
         try (NodeLock _ =
                 NodeLock.tryAcquire(home)
-                        .orElseThrow(
-                                () ->
-                                        new AlreadyRunningException(
-                                                "A node is running in "
-                                                        + home.root()
-                                                        + ": stop it first"))) {
+                        .orElseThrow(() ->
+                                new AlreadyRunningException(
+                                        "A node is running in "
+                                                + home.root()
+                                                + ": stop it first"))) {
             print(StoredBackups.reportingErrors(() -> run(home, settings, isPreview)));
         }
         if (!isPreview) {

@@ -69,7 +69,7 @@ final class RepairCommand extends ConsoleCommand {
         }
 
         if (plan.has("operation")) {
-            JsonNode unused = wait.operation(plan.path("operation").asText());
+            JsonNode _ = wait.operation(plan.path("operation").asText());
             return;
         }
         // A node of an earlier release advances the repair only during a request.

@@ -51,12 +51,8 @@ public final class GroupCommand extends CommandGroup {
             Admin admin = admin(client);
             Table table = new Table("group", "members", "retries");
             admin.groups()
-                    .forEach(
-                            (name, settings) ->
-                                    table.row(
-                                            name,
-                                            admin.members(name).size(),
-                                            settings.retryMaxTimes()));
+                    .forEach((name, settings) ->
+                            table.row(name, admin.members(name).size(), settings.retryMaxTimes()));
             print(table);
         }
     }
@@ -78,14 +74,13 @@ public final class GroupCommand extends CommandGroup {
             requireGroup(admin, group);
             Table table = new Table("topic", "queue", "committed", "next", "lag");
             admin.progress(group)
-                    .forEach(
-                            (queue, offset) ->
-                                    table.row(
-                                            queue.topic(),
-                                            queue.brokerName() + "/" + queue.queueId(),
-                                            offset.consumerOffset(),
-                                            offset.brokerOffset(),
-                                            offset.lag()));
+                    .forEach((queue, offset) ->
+                            table.row(
+                                    queue.topic(),
+                                    queue.brokerName() + "/" + queue.queueId(),
+                                    offset.consumerOffset(),
+                                    offset.brokerOffset(),
+                                    offset.lag()));
             print(table);
         }
     }
@@ -187,9 +182,8 @@ public final class GroupCommand extends CommandGroup {
             Table table = new Table("queue", "offset");
             admin(client)
                     .resetOffsets(group, topic, timeMs)
-                    .forEach(
-                            (queue, offset) ->
-                                    table.row(queue.brokerName() + "/" + queue.queueId(), offset));
+                    .forEach((queue, offset) ->
+                            table.row(queue.brokerName() + "/" + queue.queueId(), offset));
             print(table);
         }
 

@@ -130,14 +130,13 @@ public final class JmsCommands extends CommandGroup {
         protected Map<String, ?> computedFields() {
             Map<String, Object> request = new HashMap<>();
             Set<String> reset = new TreeSet<>();
-            settings.forEach(
-                    (setting, value) -> {
-                        if (value.isEmpty() && !setting.equals("rocketmqTopic")) {
-                            reset.add(setting);
-                        } else {
-                            request.put(setting, DurationIn.ofSetting(setting, value));
-                        }
-                    });
+            settings.forEach((setting, value) -> {
+                if (value.isEmpty() && !setting.equals("rocketmqTopic")) {
+                    reset.add(setting);
+                } else {
+                    request.put(setting, DurationIn.ofSetting(setting, value));
+                }
+            });
             if (!reset.isEmpty()) {
                 request.put("reset", reset);
             }
@@ -315,13 +314,12 @@ public final class JmsCommands extends CommandGroup {
                             .valueStream()
                             .filter(each -> each.path("id").asLong() == name)
                             .findAny()
-                            .orElseThrow(
-                                    () ->
-                                            new StartException(
-                                                    "There is no subscription "
-                                                            + name
-                                                            + "; see 'waystation jms"
-                                                            + " subscriptions'"));
+                            .orElseThrow(() ->
+                                    new StartException(
+                                            "There is no subscription "
+                                                    + name
+                                                    + "; see 'waystation jms"
+                                                    + " subscriptions'"));
             if (consent.isDryRun) {
                 printOne(subscription, "topic", "name", "depth");
             } else {

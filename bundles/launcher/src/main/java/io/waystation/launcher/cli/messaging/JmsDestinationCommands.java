@@ -42,14 +42,9 @@ final class JmsDestinationCommands {
             message.path("headers")
                     .forEachEntry((name, value) -> row.apply(name, "header").set("value", value));
             message.path("properties")
-                    .forEachEntry(
-                            (name, value) ->
-                                    row.apply(
-                                                    name,
-                                                    message.path("propertyTypes")
-                                                            .path(name)
-                                                            .asText())
-                                            .set("value", value));
+                    .forEachEntry((name, value) ->
+                            row.apply(name, message.path("propertyTypes").path(name).asText())
+                                    .set("value", value));
             row.apply("body", message.path("bodyType").asText())
                     .set("value", message.path("preview"));
         }

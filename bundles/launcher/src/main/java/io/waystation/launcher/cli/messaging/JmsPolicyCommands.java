@@ -27,12 +27,11 @@ final class JmsPolicyCommands {
         ArrayNode rows = JsonNodeFactory.instance.arrayNode();
         for (JsonNode policy : policies) {
             policy.path("settings")
-                    .forEachEntry(
-                            (setting, value) ->
-                                    rows.addObject()
-                                            .put("pattern", policy.path("pattern").asText())
-                                            .put("setting", setting)
-                                            .set("value", value));
+                    .forEachEntry((setting, value) ->
+                            rows.addObject()
+                                    .put("pattern", policy.path("pattern").asText())
+                                    .put("setting", setting)
+                                    .set("value", value));
         }
         command.print(command.isJson() ? policies : rows, "pattern", "setting", "value");
     }

@@ -45,9 +45,8 @@ public final class MessageCommand extends CommandGroup {
                 out().println(MessageText.json(message));
             } else {
                 MessageText.fields(message)
-                        .forEach(
-                                (name, value) ->
-                                        out().printf("%-10s%s%n", name, Terminal.oneLine(value)));
+                        .forEach((name, value) ->
+                                out().printf("%-10s%s%n", name, Terminal.oneLine(value)));
             }
             out().flush();
         }

@@ -217,12 +217,11 @@ public final class QuarantineCommand extends CommandGroup {
                 from = page.path(NEXT).asLong();
             }
             ArrayNode rows = JsonNodeFactory.instance.arrayNode();
-            counts.forEach(
-                    (key, messages) ->
-                            rows.addObject()
-                                    .put("topic", key.getFirst())
-                                    .put("messages", messages)
-                                    .put("result", key.getLast()));
+            counts.forEach((key, messages) ->
+                    rows.addObject()
+                            .put("topic", key.getFirst())
+                            .put("messages", messages)
+                            .put("result", key.getLast()));
             print(rows, "topic", "messages", "result");
         }
     }

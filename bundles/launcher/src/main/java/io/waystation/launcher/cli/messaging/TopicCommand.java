@@ -121,17 +121,16 @@ public final class TopicCommand extends CommandGroup {
             Table table = new Table("queue", "first", "next", "messages", "lastStored");
             admin(client)
                     .topicStats(topic)
-                    .forEach(
-                            (queue, offsets) ->
-                                    table.row(
-                                            queue.brokerName() + "/" + queue.queueId(),
-                                            offsets.minOffset(),
-                                            offsets.maxOffset(),
-                                            offsets.messageCount(),
-                                            offsets.lastUpdateMs() == 0
-                                                    ? "-"
-                                                    : Instant.ofEpochMilli(offsets.lastUpdateMs())
-                                                            .toString()));
+                    .forEach((queue, offsets) ->
+                            table.row(
+                                    queue.brokerName() + "/" + queue.queueId(),
+                                    offsets.minOffset(),
+                                    offsets.maxOffset(),
+                                    offsets.messageCount(),
+                                    offsets.lastUpdateMs() == 0
+                                            ? "-"
+                                            : Instant.ofEpochMilli(offsets.lastUpdateMs())
+                                                    .toString()));
             boolean isDrained = !json() && admin(client).isDrained(topic);
             print(table);
             if (isDrained) {

@@ -108,12 +108,8 @@ final class TraceCommand extends ConsoleCommand {
         if (!trace.path("groups").isEmpty()) {
             Table groups = new Table("group", "state", "note");
             trace.path("groups")
-                    .forEach(
-                            group ->
-                                    groups.row(
-                                            text(group, "group"),
-                                            text(group, "state"),
-                                            note(group)));
+                    .forEach(group ->
+                            groups.row(text(group, "group"), text(group, "state"), note(group)));
             out().println(groups.text());
         }
     }

@@ -119,11 +119,10 @@ public final class SetupCodeCommand implements Callable<Integer> {
             return read(home).orElseThrow(() -> noResponse);
         }
         return read(home)
-                .orElseThrow(
-                        () ->
-                                new StartException(
-                                        "There is no setup code, because a console user already"
-                                                + " exists: sign in"));
+                .orElseThrow(() ->
+                        new StartException(
+                                "There is no setup code, because a console user already"
+                                        + " exists: sign in"));
     }
 
     private static Optional<String> read(Home home) throws IOException {

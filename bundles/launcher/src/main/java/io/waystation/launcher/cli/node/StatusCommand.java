@@ -84,13 +84,12 @@ public final class StatusCommand implements Callable<Integer> {
 
     private static String table(Map<String, Object> fields) {
         StringBuilder text = new StringBuilder();
-        fields.forEach(
-                (key, value) -> {
-                    if (!key.equals("running")) {
-                        text.append(text.isEmpty() ? "" : System.lineSeparator())
-                                .append(String.format("%-12s%s", key, value));
-                    }
-                });
+        fields.forEach((key, value) -> {
+            if (!key.equals("running")) {
+                text.append(text.isEmpty() ? "" : System.lineSeparator())
+                        .append(String.format("%-12s%s", key, value));
+            }
+        });
         return text.toString();
     }
 }

@@ -66,15 +66,14 @@ public final class StopCommand implements Callable<Integer> {
         ProcessHandle node =
                 NodeState.read(home)
                         .flatMap(NodeState::process)
-                        .orElseThrow(
-                                () ->
-                                        new StartException(
-                                                "A node is running in "
-                                                        + home.root()
-                                                        + ", but "
-                                                        + NodeState.file(home)
-                                                        + " does not identify its process: try"
-                                                        + " again, or find it with ps"));
+                        .orElseThrow(() ->
+                                new StartException(
+                                        "A node is running in "
+                                                + home.root()
+                                                + ", but "
+                                                + NodeState.file(home)
+                                                + " does not identify its process: try"
+                                                + " again, or find it with ps"));
         node.destroy();
         StopFiles files = new StopFiles(home);
         boolean isShown = false;

@@ -45,7 +45,7 @@ public final class OperationCommand extends CommandGroup {
         @Override
         public void run(ApiClient client) {
             // An unknown id must fail now, and not count as an outage.
-            JsonNode unused = client.get("/operations/" + ApiClient.encoded(id));
+            JsonNode _ = client.get("/operations/" + ApiClient.encoded(id));
             try (OperationWait wait = new OperationWait(this, client)) {
                 printOne(wait.operation(id), "id", "type", "subject", "state", "step");
             }

@@ -130,11 +130,10 @@ final class DrChangeCommands {
             ArrayNode rows = JsonNodeFactory.instance.arrayNode();
             overview.path("settings")
                     .properties()
-                    .forEach(
-                            each ->
-                                    rows.addObject()
-                                            .put("key", each.getKey())
-                                            .set("value", each.getValue()));
+                    .forEach(each ->
+                            rows.addObject()
+                                    .put("key", each.getKey())
+                                    .set("value", each.getValue()));
             print(isJson() ? overview : rows, "key", "value");
             String waitingFor = overview.path("waitingFor").asText();
             if (!waitingFor.isEmpty()) {

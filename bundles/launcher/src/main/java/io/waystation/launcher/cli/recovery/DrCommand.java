@@ -185,7 +185,7 @@ public final class DrCommand extends CommandGroup {
         public void run(ApiClient client) {
             requireConfirmation(
                     client, () -> "The mirror cannot take over until the snapshot is installed.");
-            JsonNode unused = client.post("/dr/reseed", Map.of("site", site, "group", group));
+            JsonNode _ = client.post("/dr/reseed", Map.of("site", site, "group", group));
             printStatus(this, client);
         }
     }

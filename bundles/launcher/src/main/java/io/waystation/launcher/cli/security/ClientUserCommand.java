@@ -210,12 +210,11 @@ public final class ClientUserCommand extends CommandGroup {
             if (isFirst) {
                 out.println("accessKey,secretKey");
             }
-            created.forEach(
-                    keys ->
-                            out.println(
-                                    keys.path("accessKey").asText()
-                                            + ","
-                                            + keys.path("secretKey").asText()));
+            created.forEach(keys ->
+                    out.println(
+                            keys.path("accessKey").asText()
+                                    + ","
+                                    + keys.path("secretKey").asText()));
             out.flush();
         }
 

@@ -50,11 +50,10 @@ public final class TlsCommand extends CommandGroup {
             }
             if (!status.path("mode").asText().equals("disabled")) {
                 status.path("unreported")
-                        .forEach(
-                                node ->
-                                        rows.addObject()
-                                                .put("node", node.asText())
-                                                .put("problem", "not connected"));
+                        .forEach(node ->
+                                rows.addObject()
+                                        .put("node", node.asText())
+                                        .put("problem", "not connected"));
             }
             print(
                     isJson() ? status : rows,

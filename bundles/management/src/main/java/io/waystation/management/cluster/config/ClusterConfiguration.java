@@ -97,10 +97,8 @@ public final class ClusterConfiguration {
     private static String actual(
             ControllerView view, GroupRecord group, NodeId node, Setting option) {
         return view.replicas().stream()
-                .filter(
-                        replica ->
-                                replica.group().equals(group.group())
-                                        && replica.node().equals(node))
+                .filter(replica ->
+                        replica.group().equals(group.group()) && replica.node().equals(node))
                 .map(ReplicaView::options)
                 .map(options -> options.getOrDefault(option.key(), ""))
                 .findFirst()
@@ -151,15 +149,14 @@ public final class ClusterConfiguration {
                     Map<String, String> desired =
                             new TreeMap<>(view.state().configuration().values());
                     changes.forEach(EnteredAge::checkSetting);
-                    changes.forEach(
-                            (key, value) ->
-                                    desired.compute(
-                                            key,
-                                            (same, old) ->
-                                                    value.isEmpty()
-                                                            ? null
-                                                            : ConfigurationCatalogue.normalize(
-                                                                    key, value)));
+                    changes.forEach((key, value) ->
+                            desired.compute(
+                                    key,
+                                    (same, old) ->
+                                            value.isEmpty()
+                                                    ? null
+                                                    : ConfigurationCatalogue.normalize(
+                                                            key, value)));
                     return plan(view, desired);
                 });
     }
@@ -181,10 +178,9 @@ public final class ClusterConfiguration {
     private static Map<String, String> valuesAt(Configuration configuration, long revision) {
         return configuration
                 .valuesAt(revision)
-                .orElseThrow(
-                        () ->
-                                new ManagementException(
-                                        Reason.NOT_FOUND, ControllerErrors.noRevision(revision)));
+                .orElseThrow(() ->
+                        new ManagementException(
+                                Reason.NOT_FOUND, ControllerErrors.noRevision(revision)));
     }
 
     private static ConfigurationPlan plan(ControllerView view, Map<String, String> desired) {
@@ -207,11 +203,9 @@ public final class ClusterConfiguration {
         effects.addAll(
                 view.state().groups().values().stream()
                         .filter(group -> !next.groupOptions(group.group()).equals(group.options()))
-                        .flatMap(
-                                group ->
-                                        OptionEffects.of(
-                                                view, group, next.groupOptions(group.group()))
-                                                .stream())
+                        .flatMap(group ->
+                                OptionEffects.of(view, group, next.groupOptions(group.group()))
+                                        .stream())
                         .map(Text::plain)
                         .toList());
         return new ConfigurationPlan(now.revision(), changes, effects);
@@ -241,12 +235,11 @@ public final class ClusterConfiguration {
      */
     public long change(long seenRevision, Map<String, String> changes) {
         Map<String, Optional<String>> desired = new TreeMap<>();
-        changes.forEach(
-                (key, value) ->
-                        desired.put(
-                                key,
-                                Optional.of(ConfigurationCatalogue.normalize(key, value))
-                                        .filter(text -> !text.isEmpty())));
+        changes.forEach((key, value) ->
+                desired.put(
+                        key,
+                        Optional.of(ConfigurationCatalogue.normalize(key, value))
+                                .filter(text -> !text.isEmpty())));
         return context.apply(
                 CHANGE_CONFIGURATION,
                 new Change(TARGET, "revision " + seenRevision, new TreeMap<>(changes).toString()),
@@ -277,7 +270,7 @@ public final class ClusterConfiguration {
     }
 
     public void changeFor(ControllerView view, Map<String, Optional<String>> values) {
-        long unused = replace(view.state().configuration().revision(), values);
+        long _ = replace(view.state().configuration().revision(), values);
     }
 
     private long replace(long seenRevision, Map<String, Optional<String>> desired) {
@@ -301,10 +294,8 @@ public final class ClusterConfiguration {
                 () ->
                         revision(
                                 seenRevision,
-                                controller.document(
-                                        document ->
-                                                document.rollBack(
-                                                        seenRevision, author(), toRevision))));
+                                controller.document(document ->
+                                        document.rollBack(seenRevision, author(), toRevision))));
     }
 
     private static long revision(long seenRevision, Outcome outcome) {

@@ -51,12 +51,11 @@ public record ConfigurationRevision(
 
     private static List<Difference> differences(Map<String, Change> changes) {
         return changes.entrySet().stream()
-                .map(
-                        change ->
-                                new Difference(
-                                        change.getKey(),
-                                        Objects.requireNonNullElse(change.getValue().before(), ""),
-                                        Objects.requireNonNullElse(change.getValue().after(), "")))
+                .map(change ->
+                        new Difference(
+                                change.getKey(),
+                                Objects.requireNonNullElse(change.getValue().before(), ""),
+                                Objects.requireNonNullElse(change.getValue().after(), "")))
                 .toList();
     }
 

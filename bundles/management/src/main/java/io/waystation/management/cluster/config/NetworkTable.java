@@ -46,15 +46,12 @@ public record NetworkTable(Map<String, List<String>> zones) {
      */
     public Map<String, List<String>> changes(String zone, List<String> networks) {
         Map<String, List<String>> desired = new TreeMap<>(zones);
-        desired.replaceAll(
-                (name, previous) ->
-                        previous.stream().filter(each -> !networks.contains(each)).toList());
+        desired.replaceAll((name, previous) ->
+                previous.stream().filter(each -> !networks.contains(each)).toList());
         desired.put(ClientZones.canonical(zone), networks);
         desired.entrySet()
-                .removeIf(
-                        each ->
-                                each.getValue()
-                                        .equals(zones.getOrDefault(each.getKey(), List.of())));
+                .removeIf(each ->
+                        each.getValue().equals(zones.getOrDefault(each.getKey(), List.of())));
         return desired;
     }
 
@@ -65,10 +62,8 @@ public record NetworkTable(Map<String, List<String>> zones) {
         TreeSet<String> zones = new TreeSet<>(now.networks().keySet());
         zones.addAll(next.networks().keySet());
         return zones.stream()
-                .filter(
-                        zone ->
-                                !Objects.equals(
-                                        now.networks().get(zone), next.networks().get(zone)))
+                .filter(zone ->
+                        !Objects.equals(now.networks().get(zone), next.networks().get(zone)))
                 .map(zone -> effect(zone, next.networks().get(zone)))
                 .toList();
     }
@@ -88,10 +83,9 @@ public record NetworkTable(Map<String, List<String>> zones) {
     public ZoneNetworks networks() {
         return ZoneNetworks.of(
                 zones.entrySet().stream()
-                        .flatMap(
-                                zone ->
-                                        zone.getValue().stream()
-                                                .map(network -> zone.getKey() + "@" + network))
+                        .flatMap(zone ->
+                                zone.getValue().stream()
+                                        .map(network -> zone.getKey() + "@" + network))
                         .toList());
     }
 }

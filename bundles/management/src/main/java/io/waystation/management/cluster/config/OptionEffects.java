@@ -82,24 +82,21 @@ final class OptionEffects {
                 .filter(option -> !desired.containsKey(option))
                 .filter(option -> !option.equals(Configuration.DRAINED))
                 .filter(option -> !FailoverEffects.covers(option))
-                .forEach(
-                        option ->
-                                effects.add(
-                                        "Group %s: %s reverts to each node's own setting%s"
-                                                .formatted(
-                                                        group.group(),
-                                                        option,
-                                                        RETENTION.containsKey(option)
-                                                                ? "; messages that these do not"
-                                                                        + " keep are deleted"
-                                                                        + " permanently"
-                                                                : "")));
+                .forEach(option ->
+                        effects.add(
+                                "Group %s: %s reverts to each node's own setting%s"
+                                        .formatted(
+                                                group.group(),
+                                                option,
+                                                RETENTION.containsKey(option)
+                                                        ? "; messages that these do not"
+                                                                + " keep are deleted"
+                                                                + " permanently"
+                                                        : "")));
         Optional<Map<String, String>> applied = options(view, group);
         describeDeletion(group, applied.orElse(group.options()), desired, effects);
-        applied.ifPresent(
-                now ->
-                        describeWriteRule(
-                                group, Rule.of(now), Rule.of(merged(now, desired)), effects));
+        applied.ifPresent(now ->
+                describeWriteRule(group, Rule.of(now), Rule.of(merged(now, desired)), effects));
         return effects;
     }
 
@@ -109,16 +106,13 @@ final class OptionEffects {
             Map<String, String> now,
             Map<String, String> desired,
             List<String> effects) {
-        RETENTION.forEach(
-                (option, messages) -> {
-                    if (limit(desired, option) < limit(now, option)) {
-                        effects.add(
-                                "Group %s: %s are deleted permanently within seconds, read or not"
-                                        .formatted(
-                                                group.group(),
-                                                messages.formatted(desired.get(option))));
-                    }
-                });
+        RETENTION.forEach((option, messages) -> {
+            if (limit(desired, option) < limit(now, option)) {
+                effects.add(
+                        "Group %s: %s are deleted permanently within seconds, read or not"
+                                .formatted(group.group(), messages.formatted(desired.get(option))));
+            }
+        });
     }
 
     private static long limit(Map<String, String> options, String option) {

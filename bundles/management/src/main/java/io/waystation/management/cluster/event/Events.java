@@ -64,13 +64,12 @@ public final class Events {
                 .sorted(Comparator.comparingLong(Event::atMs).reversed())
                 .limit(EVENTS_MAX)
                 .filter(event -> !kept.contains(event))
-                .forEach(
-                        event ->
-                                guard.record(
-                                        "(controller)",
-                                        "automatic",
-                                        event.kind().name(),
-                                        event.toChange(),
-                                        ActionGuard.DONE));
+                .forEach(event ->
+                        guard.record(
+                                "(controller)",
+                                "automatic",
+                                event.kind().name(),
+                                event.toChange(),
+                                ActionGuard.DONE));
     }
 }

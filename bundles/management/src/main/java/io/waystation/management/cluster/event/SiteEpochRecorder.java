@@ -55,11 +55,8 @@ final class SiteEpochRecorder {
                                 FIRST_SEEN,
                                 Event.Kind.SITE_FAILOVER.name(),
                                 Event.Kind.SITE_SWITCHOVER.name())
-                        .flatMap(
-                                action ->
-                                        audit
-                                                .latest(action, ActionGuard.DONE, RECORDS_MAX)
-                                                .stream())
+                        .flatMap(action ->
+                                audit.latest(action, ActionGuard.DONE, RECORDS_MAX).stream())
                         .filter(record -> record.target().equals(group))
                         .toList();
         if (earlier.stream().anyMatch(record -> record.after().equals(after))) {

@@ -51,10 +51,9 @@ public final class PluginActions {
         String target = plugin + "/" + name;
         var found =
                 context.read(Plugins.SEE_PLUGINS, extensions::offers).entrySet().stream()
-                        .filter(
-                                each ->
-                                        plugin.equals(each.getKey().plugin())
-                                                && name.equals(each.getKey().name()))
+                        .filter(each ->
+                                plugin.equals(each.getKey().plugin())
+                                        && name.equals(each.getKey().name()))
                         .findFirst()
                         .orElseThrow(() -> ManagementException.notFound("plugin action", target));
         Offer offer = found.getKey();

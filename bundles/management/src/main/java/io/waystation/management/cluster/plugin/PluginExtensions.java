@@ -96,27 +96,24 @@ public final class PluginExtensions {
 
     private static Stream<ReplicaAlarm> alarms(PluginReport report) {
         return report.alarms().stream()
-                .map(
-                        alarm ->
-                                new ReplicaAlarm(
-                                        "PLUGIN",
-                                        report.plugin() + "/" + alarm.subject(),
-                                        0,
-                                        alarm.message()));
+                .map(alarm ->
+                        new ReplicaAlarm(
+                                "PLUGIN",
+                                report.plugin() + "/" + alarm.subject(),
+                                0,
+                                alarm.message()));
     }
 
     /** Polls the monitors of this node's plugins, and returns their alarms and metrics. */
     public Collection<PluginReport> reports() {
-        return monitors.poll(
-                        (plugin, e) ->
-                                new PluginReport(
-                                        plugin,
-                                        List.of(
-                                                new PluginAlarm(
-                                                        "monitor",
-                                                        "The plugin's monitor failed: "
-                                                                + e.getMessage())),
-                                        List.of()))
+        return monitors.poll((plugin, e) ->
+                        new PluginReport(
+                                plugin,
+                                List.of(
+                                        new PluginAlarm(
+                                                "monitor",
+                                                "The plugin's monitor failed: " + e.getMessage())),
+                                List.of()))
                 .values();
     }
 
@@ -137,9 +134,8 @@ public final class PluginExtensions {
                                     e.getMessage());
                             return Optional.empty();
                         })
-                .forEach(
-                        (service, offer) ->
-                                offer.ifPresent(found -> offers.putIfAbsent(found, service)));
+                .forEach((service, offer) ->
+                        offer.ifPresent(found -> offers.putIfAbsent(found, service)));
         return offers;
     }
 

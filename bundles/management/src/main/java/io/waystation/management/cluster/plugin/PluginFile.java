@@ -81,7 +81,7 @@ public record PluginFile(String symbolicName, String version, String imports, St
 
     private static String version(String text) {
         try {
-            Version unused = Version.parseVersion(text);
+            Version _ = Version.parseVersion(text);
         } catch (IllegalArgumentException e) {
             throw invalidVersion();
         }

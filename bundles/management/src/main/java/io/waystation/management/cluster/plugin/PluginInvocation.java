@@ -31,7 +31,7 @@ final class PluginInvocation<T> {
         this.timeoutMs = timeoutMs;
         deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
         result = new FutureTask<>(call);
-        Thread unused = Thread.ofPlatform().daemon().name("plugin-" + plugin).start(result);
+        Thread _ = Thread.ofPlatform().daemon().name("plugin-" + plugin).start(result);
     }
 
     String plugin() {

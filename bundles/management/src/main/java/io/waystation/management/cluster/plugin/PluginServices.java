@@ -54,27 +54,25 @@ final class PluginServices<S, T> {
         references().stream()
                 .sorted(Comparator.reverseOrder())
                 .limit(SERVICES_MAX)
-                .forEach(
-                        service ->
-                                polls.put(
+                .forEach(service ->
+                        polls.put(
+                                service,
+                                inFlight.computeIfAbsent(
                                         service,
-                                        inFlight.computeIfAbsent(
-                                                service,
-                                                _ ->
-                                                        start(
-                                                                service,
-                                                                timeoutMs,
-                                                                poll,
-                                                                () -> inFlight.remove(service)))));
+                                        _ ->
+                                                start(
+                                                        service,
+                                                        timeoutMs,
+                                                        poll,
+                                                        () -> inFlight.remove(service)))));
         Map<ServiceReference<S>, T> results = new LinkedHashMap<>();
-        polls.forEach(
-                (service, invocation) -> {
-                    try {
-                        results.put(service, invocation.await());
-                    } catch (ManagementException e) {
-                        results.put(service, fallback.apply(invocation.plugin(), e));
-                    }
-                });
+        polls.forEach((service, invocation) -> {
+            try {
+                results.put(service, invocation.await());
+            } catch (ManagementException e) {
+                results.put(service, fallback.apply(invocation.plugin(), e));
+            }
+        });
         return results;
     }
 

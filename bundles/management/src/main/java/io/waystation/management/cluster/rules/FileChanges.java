@@ -122,12 +122,11 @@ final class FileChanges {
      * restart.
      */
     synchronized void request(Map<String, String> values, String user) {
-        values.forEach(
-                (key, value) -> {
-                    baseline.requests.remove(key);
-                    (value.equals(start.value(key)) ? baseline.changes : baseline.requests)
-                            .put(key, new DataSetting(value, nextVersion(), user, true));
-                });
+        values.forEach((key, value) -> {
+            baseline.requests.remove(key);
+            (value.equals(start.value(key)) ? baseline.changes : baseline.requests)
+                    .put(key, new DataSetting(value, nextVersion(), user, true));
+        });
         save();
     }
 
@@ -143,9 +142,8 @@ final class FileChanges {
             if (site.isPaired() && !site.primary().equals(site.site())) {
                 baseline.changes.clear();
                 // These stay in the file. Version 0 replaces no value at the next start.
-                baseline.requests.replaceAll(
-                        (_, request) ->
-                                new DataSetting(request.value(), 0, request.origin(), false));
+                baseline.requests.replaceAll((_, request) ->
+                        new DataSetting(request.value(), 0, request.origin(), false));
             }
         }
         baseline.lastVersion = Math.max(baseline.lastVersion, lastVersion);

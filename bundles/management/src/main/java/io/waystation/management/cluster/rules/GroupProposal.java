@@ -26,12 +26,9 @@ record GroupProposal(List<RulesReport> hosts, SiteRules site) {
         Map<String, DataSetting> latest = new TreeMap<>();
         for (RulesReport host : hosts) {
             host.changes()
-                    .forEach(
-                            (key, change) ->
-                                    latest.merge(
-                                            key,
-                                            change,
-                                            BinaryOperator.maxBy(DataKeys.precedence(key))));
+                    .forEach((key, change) ->
+                            latest.merge(
+                                    key, change, BinaryOperator.maxBy(DataKeys.precedence(key))));
         }
         // No preview has covered a group that gets a policy this way.
         site.policies().forEach((key, policy) -> latest.put(key, policy.withRequested(false)));
@@ -68,13 +65,10 @@ record GroupProposal(List<RulesReport> hosts, SiteRules site) {
     private DataSetting ofNewGroup(String key) {
         Optional<DataSetting> ofOthers = site.stored(key).max(DataKeys.precedence(key));
         return ofOthers.filter(setting -> setting.version() > 0)
-                .or(
-                        () ->
-                                files(key)
-                                        .filter(
-                                                setting ->
-                                                        !DataKeys.isDefault(key, setting.value()))
-                                        .max(DataKeys.precedence(key)))
+                .or(() ->
+                        files(key)
+                                .filter(setting -> !DataKeys.isDefault(key, setting.value()))
+                                .max(DataKeys.precedence(key)))
                 .or(() -> ofOthers)
                 .orElse(DataKeys.unset(key));
     }

@@ -192,17 +192,13 @@ public final class NodeRules implements DataSettings, NodeAlarmSource {
     public Map<String, String> inForceHere() {
         Map<String, DataSetting> latest = new TreeMap<>();
         hosted().values()
-                .forEach(
-                        replica ->
-                                replica.inForce()
-                                        .forEach(
-                                                (key, setting) ->
-                                                        latest.merge(
-                                                                key,
-                                                                setting,
-                                                                BinaryOperator.maxBy(
-                                                                        DataKeys.precedence(
-                                                                                key)))));
+                .forEach(replica ->
+                        replica.inForce()
+                                .forEach((key, setting) ->
+                                        latest.merge(
+                                                key,
+                                                setting,
+                                                BinaryOperator.maxBy(DataKeys.precedence(key)))));
         return DataKeys.DEFAULTS.keySet().stream()
                 .collect(
                         Collectors.toMap(
@@ -261,21 +257,15 @@ public final class NodeRules implements DataSettings, NodeAlarmSource {
         Set<String> pending = file.pending().keySet();
         Collection<ReplicaSettings> hosted = hosted().values();
         start.values()
-                .forEach(
-                        (key, value) ->
-                                hosted.stream()
-                                        .flatMap(
-                                                replica ->
-                                                        Stream.ofNullable(
-                                                                replica.stored().get(key)))
-                                        .filter(
-                                                stored ->
-                                                        !stored.value().equals(value)
-                                                                && !pending.contains(key)
-                                                                && !file.isRequested(key))
-                                        .findFirst()
-                                        .ifPresent(
-                                                stored -> alarms.add(ignored(key, value, stored))));
+                .forEach((key, value) ->
+                        hosted.stream()
+                                .flatMap(replica -> Stream.ofNullable(replica.stored().get(key)))
+                                .filter(stored ->
+                                        !stored.value().equals(value)
+                                                && !pending.contains(key)
+                                                && !file.isRequested(key))
+                                .findFirst()
+                                .ifPresent(stored -> alarms.add(ignored(key, value, stored))));
         return alarms;
     }
 
@@ -304,13 +294,11 @@ public final class NodeRules implements DataSettings, NodeAlarmSource {
                 exchange.site(own).lastVersion(),
                 (key, change) ->
                         hosted.values().stream()
-                                .allMatch(
-                                        replica ->
-                                                replica.stored()
-                                                                .getOrDefault(
-                                                                        key, DataKeys.unset(key))
-                                                                .version()
-                                                        >= change.version()));
+                                .allMatch(replica ->
+                                        replica.stored()
+                                                        .getOrDefault(key, DataKeys.unset(key))
+                                                        .version()
+                                                >= change.version()));
         own = RulesReport.of(start, SiteRules.pairingOf(configuration), file.pending(), hosted);
         exchange.publish(own);
         inForce = exchange.site(own).latestValues();

@@ -23,15 +23,14 @@ final class OptionChanges {
                     .filter(revision -> revision.changes().containsKey(key))
                     .findFirst()
                     .filter(ClusterConfiguration::isByOperator)
-                    .ifPresent(
-                            revision ->
-                                    changes.put(
-                                            option,
-                                            new DataSetting(
-                                                    document.values().getOrDefault(key, ""),
-                                                    revision.timeMs(),
-                                                    revision.author(),
-                                                    true)));
+                    .ifPresent(revision ->
+                            changes.put(
+                                    option,
+                                    new DataSetting(
+                                            document.values().getOrDefault(key, ""),
+                                            revision.timeMs(),
+                                            revision.author(),
+                                            true)));
         }
         return changes;
     }

@@ -48,41 +48,34 @@ public record RulesReport(
         Map<String, Map<String, DataSetting>> groups = new TreeMap<>();
         Set<String> stored = new TreeSet<>();
         Set<String> closed = new TreeSet<>();
-        replicas.forEach(
-                (group, replica) -> {
-                    Map<String, DataSetting> values = new TreeMap<>(replica.inForce());
-                    values.entrySet()
-                            .removeIf(
-                                    each -> each.getValue().equals(DataKeys.unset(each.getKey())));
-                    groups.put(group.value(), values);
-                    if (replica.inForce().isEmpty()) {
-                        closed.add(group.value());
-                    } else if (!replica.stored().isEmpty()) {
-                        stored.add(group.value());
-                    }
-                });
+        replicas.forEach((group, replica) -> {
+            Map<String, DataSetting> values = new TreeMap<>(replica.inForce());
+            values.entrySet()
+                    .removeIf(each -> each.getValue().equals(DataKeys.unset(each.getKey())));
+            groups.put(group.value(), values);
+            if (replica.inForce().isEmpty()) {
+                closed.add(group.value());
+            } else if (!replica.stored().isEmpty()) {
+                stored.add(group.value());
+            }
+        });
         return new RulesReport(
                 start.node(), pairing, start.values(), changes, groups, stored, closed);
     }
 
     /** Adds all values of the open replicas, by group, unless another replica has later ones. */
     void addGroupsTo(Map<String, Map<String, DataSetting>> all) {
-        groups.forEach(
-                (group, values) -> {
-                    if (!closed.contains(group)) {
-                        Map<String, DataSetting> latest =
-                                all.computeIfAbsent(group, _ -> new TreeMap<>());
-                        Stream.concat(DataKeys.DEFAULTS.keySet().stream(), values.keySet().stream())
-                                .forEach(
-                                        key ->
-                                                latest.merge(
-                                                        key,
-                                                        values.getOrDefault(
-                                                                key, DataKeys.unset(key)),
-                                                        BinaryOperator.maxBy(
-                                                                DataKeys.precedence(key))));
-                    }
-                });
+        groups.forEach((group, values) -> {
+            if (!closed.contains(group)) {
+                Map<String, DataSetting> latest = all.computeIfAbsent(group, _ -> new TreeMap<>());
+                Stream.concat(DataKeys.DEFAULTS.keySet().stream(), values.keySet().stream())
+                        .forEach(key ->
+                                latest.merge(
+                                        key,
+                                        values.getOrDefault(key, DataKeys.unset(key)),
+                                        BinaryOperator.maxBy(DataKeys.precedence(key))));
+            }
+        });
     }
 
     DataSetting fileValue(String key) {
@@ -95,13 +88,12 @@ public record RulesReport(
     /** Returns the report for the other site, whose operators have not requested these changes. */
     RulesReport forOtherSite(SiteConfiguration site) {
         Map<String, DataSetting> proposed = new TreeMap<>(changes);
-        proposed.replaceAll(
-                (_, change) ->
-                        new DataSetting(
-                                change.value(),
-                                change.version(),
-                                change.origin() + ", site " + site.site(),
-                                false));
+        proposed.replaceAll((_, change) ->
+                new DataSetting(
+                        change.value(),
+                        change.version(),
+                        change.origin() + ", site " + site.site(),
+                        false));
         Map<String, Map<String, DataSetting>> linked = new TreeMap<>();
         groups.keySet().stream()
                 .filter(group -> site.links(new GroupName(group)))

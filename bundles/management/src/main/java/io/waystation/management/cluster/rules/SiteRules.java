@@ -44,22 +44,20 @@ public record SiteRules(String pairing, List<RulesReport> nodes, boolean complet
         Map<String, DataSetting> latest = new TreeMap<>();
         logs().flatMap(values -> values.entrySet().stream())
                 .filter(each -> each.getKey().startsWith(TopicPolicy.KEY_PREFIX))
-                .forEach(
-                        each ->
-                                latest.merge(
-                                        each.getKey(),
-                                        each.getValue(),
-                                        BinaryOperator.maxBy(DataKeys.precedence(each.getKey()))));
+                .forEach(each ->
+                        latest.merge(
+                                each.getKey(),
+                                each.getValue(),
+                                BinaryOperator.maxBy(DataKeys.precedence(each.getKey()))));
         return latest;
     }
 
     /** Returns the values of each log that holds the data settings. */
     Stream<Map<String, DataSetting>> logs() {
         return nodes.stream()
-                .flatMap(
-                        node ->
-                                node.stored().stream()
-                                        .map(group -> node.groups().getOrDefault(group, Map.of())));
+                .flatMap(node ->
+                        node.stored().stream()
+                                .map(group -> node.groups().getOrDefault(group, Map.of())));
     }
 
     /** Returns the most recent value of each setting in any log; empty if no log holds them. */
@@ -76,10 +74,8 @@ public record SiteRules(String pairing, List<RulesReport> nodes, boolean complet
     /** Returns the highest version of any change that a node or a log holds. */
     long lastVersion() {
         return nodes.stream()
-                .flatMap(
-                        node ->
-                                Stream.concat(
-                                        Stream.of(node.changes()), node.groups().values().stream()))
+                .flatMap(node ->
+                        Stream.concat(Stream.of(node.changes()), node.groups().values().stream()))
                 .flatMap(values -> values.values().stream())
                 .mapToLong(DataSetting::version)
                 .max()

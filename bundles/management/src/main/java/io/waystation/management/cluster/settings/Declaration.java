@@ -89,12 +89,11 @@ public record Declaration(
 
     private Optional<Setting> setting() {
         return SettingsCatalog.find(key)
-                .or(
-                        () ->
-                                Stream.concat(
-                                                ConfigurationCatalogue.GROUP_OPTIONS.stream(),
-                                                ConfigurationCatalogue.CLUSTER_OPTIONS.stream())
-                                        .filter(option -> option.key().equals(key))
-                                        .findFirst());
+                .or(() ->
+                        Stream.concat(
+                                        ConfigurationCatalogue.GROUP_OPTIONS.stream(),
+                                        ConfigurationCatalogue.CLUSTER_OPTIONS.stream())
+                                .filter(option -> option.key().equals(key))
+                                .findFirst());
     }
 }

@@ -88,38 +88,33 @@ public record EffectiveSettings(
         ofNodes.settings().forEach(table::addNodeSetting);
         nodeRules
                 .find()
-                .ifPresent(
-                        rules -> {
-                            rules.groups().forEach(table::addData);
-                            if (rules.hasGroupOptions()) {
-                                addOptions(table);
-                            }
-                        });
+                .ifPresent(rules -> {
+                    rules.groups().forEach(table::addData);
+                    if (rules.hasGroupOptions()) {
+                        addOptions(table);
+                    }
+                });
         SiteConfiguration site = sites.current();
-        SiteConfiguration.KEYS.forEach(
-                key ->
-                        table.add(
-                                key,
-                                site.text(key),
-                                site.settings().containsKey(key) ? "site configuration" : DEFAULT,
-                                ""));
+        SiteConfiguration.KEYS.forEach(key ->
+                table.add(
+                        key,
+                        site.text(key),
+                        site.settings().containsKey(key) ? "site configuration" : DEFAULT,
+                        ""));
         String mode = tls.admin().status().mode();
         table.add("tls.mode", mode, mode.equals("disabled") ? DEFAULT : "TLS page", "");
         if (context.may(ClusterSettings.SEE_SETTINGS)) {
             console.read()
-                    .forEach(
-                            (setting, value) ->
-                                    table.add(
-                                            new Choice(
-                                                    Owner.INSTALLATION,
-                                                    setting.name(),
-                                                    value,
-                                                    value.equals(
-                                                                    setting.declaration()
-                                                                            .defaultText())
-                                                            ? DEFAULT
-                                                            : "Settings page"),
-                                            ""));
+                    .forEach((setting, value) ->
+                            table.add(
+                                    new Choice(
+                                            Owner.INSTALLATION,
+                                            setting.name(),
+                                            value,
+                                            value.equals(setting.declaration().defaultText())
+                                                    ? DEFAULT
+                                                    : "Settings page"),
+                                    ""));
         }
         return table.report();
     }
@@ -139,25 +134,22 @@ public record EffectiveSettings(
         private final Map<Choice, Set<String>> targets = new LinkedHashMap<>();
 
         void addData(String group, Map<String, DataSetting> values) {
-            values.forEach(
-                    (key, setting) -> {
-                        if (DataKeys.contains(key)) {
-                            DataSetting deciding =
-                                    GroupDefaults.optionOf(key)
-                                            .map(values::get)
-                                            .filter(option -> !option.value().isEmpty())
-                                            .map(
-                                                    option ->
-                                                            new DataSetting(
-                                                                    option.value(),
-                                                                    option.version(),
-                                                                    "group option, "
-                                                                            + option.origin(),
-                                                                    option.requested()))
-                                            .orElse(setting);
-                            add(key, deciding.value(), deciding.origin(), group);
-                        }
-                    });
+            values.forEach((key, setting) -> {
+                if (DataKeys.contains(key)) {
+                    DataSetting deciding =
+                            GroupDefaults.optionOf(key)
+                                    .map(values::get)
+                                    .filter(option -> !option.value().isEmpty())
+                                    .map(option ->
+                                            new DataSetting(
+                                                    option.value(),
+                                                    option.version(),
+                                                    "group option, " + option.origin(),
+                                                    option.requested()))
+                                    .orElse(setting);
+                    add(key, deciding.value(), deciding.origin(), group);
+                }
+            });
         }
 
         void addOption(SettingState option) {
@@ -167,15 +159,14 @@ public record EffectiveSettings(
             } else if (SettingsCatalog.ownerOf(key) != Owner.DATA) {
                 option.values().stream()
                         .filter(value -> !value.effective().isEmpty())
-                        .forEach(
-                                value ->
-                                        add(
-                                                key,
-                                                value.effective(),
-                                                value.saved().isEmpty()
-                                                        ? inherited(option)
-                                                        : "group option",
-                                                value.group()));
+                        .forEach(value ->
+                                add(
+                                        key,
+                                        value.effective(),
+                                        value.saved().isEmpty()
+                                                ? inherited(option)
+                                                : "group option",
+                                        value.group()));
             }
         }
 

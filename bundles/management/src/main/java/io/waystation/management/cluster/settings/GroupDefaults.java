@@ -33,13 +33,11 @@ public final class GroupDefaults {
     /** Returns the defaults by option name, given a node's settings. */
     public static Map<String, String> of(Map<String, String> settings) {
         Map<String, String> defaults = new TreeMap<>();
-        NODE_KEYS.forEach(
-                (option, key) -> {
-                    Setting setting = SettingsCatalog.get(key);
-                    defaults.put(
-                            option,
-                            setting.normalize(settings.getOrDefault(key, setting.defaultText())));
-                });
+        NODE_KEYS.forEach((option, key) -> {
+            Setting setting = SettingsCatalog.get(key);
+            defaults.put(
+                    option, setting.normalize(settings.getOrDefault(key, setting.defaultText())));
+        });
         return defaults;
     }
 

@@ -69,18 +69,16 @@ public record GroupSettings(ClusterConfiguration configuration) {
         String expected = entry.desired().isEmpty() ? option.defaultText() : entry.desired();
         List<Value> values = new ArrayList<>();
         entry.actual()
-                .forEach(
-                        (node, reported) -> {
-                            State state =
-                                    reported.equals(expected) ? State.IN_EFFECT : State.PENDING;
-                            values.add(
-                                    new Value(
-                                            "",
-                                            node,
-                                            reported,
-                                            entry.desired(),
-                                            reported.isEmpty() ? State.UNKNOWN : state));
-                        });
+                .forEach((node, reported) -> {
+                    State state = reported.equals(expected) ? State.IN_EFFECT : State.PENDING;
+                    values.add(
+                            new Value(
+                                    "",
+                                    node,
+                                    reported,
+                                    entry.desired(),
+                                    reported.isEmpty() ? State.UNKNOWN : state));
+                });
         return new SettingState(
                 Declaration.of(option, "Failure detection", ManagedBy.FORM), values, List.of());
     }
@@ -119,18 +117,14 @@ public record GroupSettings(ClusterConfiguration configuration) {
                 Objects.requireNonNull(entries.get(key(group, GroupOptions.STRATEGY))).actual();
         List<Value> values = new ArrayList<>();
         new TreeMap<>(entry.actual())
-                .forEach(
-                        (node, reported) -> {
-                            State state =
-                                    state(
-                                            entry.desired(),
-                                            reported,
-                                            strategies.getOrDefault(node, ""));
-                            boolean isKnown = state == State.IN_EFFECT || state == State.PENDING;
-                            String effective =
-                                    reported.isEmpty() && isKnown ? option.defaultText() : reported;
-                            values.add(new Value(group, node, effective, entry.desired(), state));
-                        });
+                .forEach((node, reported) -> {
+                    State state =
+                            state(entry.desired(), reported, strategies.getOrDefault(node, ""));
+                    boolean isKnown = state == State.IN_EFFECT || state == State.PENDING;
+                    String effective =
+                            reported.isEmpty() && isKnown ? option.defaultText() : reported;
+                    values.add(new Value(group, node, effective, entry.desired(), state));
+                });
         return values;
     }
 

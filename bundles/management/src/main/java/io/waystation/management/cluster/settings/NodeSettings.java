@@ -141,18 +141,17 @@ public final class NodeSettings {
         List<String> selected =
                 nodes().stream().filter(node -> nodes.isEmpty() || nodes.contains(node)).toList();
         return snapshots(selected).stream()
-                .map(
-                        node -> {
-                            Map<String, String> values = new TreeMap<>(node.saved());
-                            values.keySet().retainAll(keys);
-                            return node.status().node() + ": " + values;
-                        })
+                .map(node -> {
+                    Map<String, String> values = new TreeMap<>(node.saved());
+                    values.keySet().retainAll(keys);
+                    return node.status().node() + ": " + values;
+                })
                 .collect(Collectors.joining(", "));
     }
 
     private void save(String node, Edit edit, List<String> selected) {
         try {
-            Outcome unused = call(node, SettingsAgent.SAVE, edit);
+            Outcome _ = call(node, SettingsAgent.SAVE, edit);
         } catch (ManagementException e) {
             throw Reason.FAILED
                     .because(
@@ -171,17 +170,16 @@ public final class NodeSettings {
         }
         Function<String, ManagedBy> policy = policy();
         Map<String, String> normalized = new TreeMap<>();
-        changes.forEach(
-                (key, text) -> {
-                    check(key, text, policy.apply(key));
-                    EnteredAge.checkSetting(key, text);
-                    // The file gets plain numbers, which the previous release can read as well.
-                    normalized.put(
-                            key,
-                            SettingsCatalog.find(key)
-                                    .map(setting -> setting.normalize(text.strip()))
-                                    .orElse(text.strip()));
-                });
+        changes.forEach((key, text) -> {
+            check(key, text, policy.apply(key));
+            EnteredAge.checkSetting(key, text);
+            // The file gets plain numbers, which the previous release can read as well.
+            normalized.put(
+                    key,
+                    SettingsCatalog.find(key)
+                            .map(setting -> setting.normalize(text.strip()))
+                            .orElse(text.strip()));
+        });
         return new Edit(normalized, context.user());
     }
 

@@ -42,25 +42,24 @@ record SettingEffects(Supplier<Optional<ControllerView>> controller) {
     /** Returns the consequence of changing a setting on only some of the nodes. */
     static Optional<Text> ofSomeNodes(String key) {
         return SettingsCatalog.find(key)
-                .flatMap(
-                        _ ->
-                                switch (SettingsCatalog.ownerOf(key)) {
-                                    case DATA ->
-                                            Optional.of(
-                                                    Text.of(
-                                                            "EFFECT_ALL_REPLICAS",
-                                                            "{0} changes on every replica of the"
-                                                                + " groups that these nodes host",
-                                                            key));
-                                    case INSTALLATION, SITE ->
-                                            Optional.of(
-                                                    Text.of(
-                                                            "EFFECT_NODES_DIFFER",
-                                                            "{0} should have the same value on"
-                                                                    + " every node",
-                                                            key));
-                                    case NODE -> Optional.empty();
-                                });
+                .flatMap(_ ->
+                        switch (SettingsCatalog.ownerOf(key)) {
+                            case DATA ->
+                                    Optional.of(
+                                            Text.of(
+                                                    "EFFECT_ALL_REPLICAS",
+                                                    "{0} changes on every replica of the"
+                                                            + " groups that these nodes host",
+                                                    key));
+                            case INSTALLATION, SITE ->
+                                    Optional.of(
+                                            Text.of(
+                                                    "EFFECT_NODES_DIFFER",
+                                                    "{0} should have the same value on"
+                                                            + " every node",
+                                                    key));
+                            case NODE -> Optional.empty();
+                        });
     }
 
     private static List<Text> onGroups(Difference change, ControllerView view) {

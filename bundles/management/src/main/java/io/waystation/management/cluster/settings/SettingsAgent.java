@@ -97,7 +97,7 @@ public final class SettingsAgent {
             List<Difference> changes = differences(edit, next.values());
             List<Text> effects = immediateEffects(edit, next);
             if (isSaving && !changes.isEmpty()) {
-                Map<String, String> unused = settings.change(edit.changes);
+                Map<String, String> _ = settings.change(edit.changes);
                 LOG.info("{} saved the settings {}", edit.user, edit.changes.keySet());
             }
             if (isSaving) {
@@ -125,13 +125,12 @@ public final class SettingsAgent {
         return edit.changes.keySet().stream()
                 .filter(key -> inForce.containsKey(key) && !next.pending().contains(key))
                 .filter(key -> !Objects.equals(inForce.get(key), next.values().get(key)))
-                .map(
-                        key ->
-                                Text.of(
-                                        "EFFECT_IMMEDIATE",
-                                        "{0} takes effect at once, because a node has started with"
-                                                + " that value",
-                                        key))
+                .map(key ->
+                        Text.of(
+                                "EFFECT_IMMEDIATE",
+                                "{0} takes effect at once, because a node has started with"
+                                        + " that value",
+                                key))
                 .toList();
     }
 

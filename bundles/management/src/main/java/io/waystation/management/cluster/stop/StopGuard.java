@@ -103,19 +103,17 @@ public final class StopGuard {
         List<String> absent = absent(groups).toList();
         return !absent.isEmpty()
                 && topology.current().nodes().values().stream()
-                        .anyMatch(
-                                node ->
-                                        node.version().startsWith(UNGUARDED_RELEASE)
-                                                && !node.id().value().equals(self.id())
-                                                && !absent.contains(node.id().value()));
+                        .anyMatch(node ->
+                                node.version().startsWith(UNGUARDED_RELEASE)
+                                        && !node.id().value().equals(self.id())
+                                        && !absent.contains(node.id().value()));
     }
 
     private Stream<String> absent(List<BrokerGroup> groups) {
-        return others().filter(
-                        node ->
-                                !restarts.isConnected(node)
-                                        || restarts.stopsInSeconds(node) > 0
-                                        || hasAbsentReplica(node, groups));
+        return others().filter(node ->
+                !restarts.isConnected(node)
+                        || restarts.stopsInSeconds(node) > 0
+                        || hasAbsentReplica(node, groups));
     }
 
     /** Returns whether a replica of a node is down or catching up. */

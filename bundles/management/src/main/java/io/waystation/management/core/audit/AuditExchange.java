@@ -72,11 +72,10 @@ public final class AuditExchange implements ChannelListener, AutoCloseable {
     /** Advertises this node's log to all connected nodes. Must be called periodically. */
     public void offer() {
         store.last(store.own())
-                .ifPresent(
-                        last ->
-                                transport.nodes().stream()
-                                        .filter(channel::isConnected)
-                                        .forEach(node -> offer(node, last.number(), List.of())));
+                .ifPresent(last ->
+                        transport.nodes().stream()
+                                .filter(channel::isConnected)
+                                .forEach(node -> offer(node, last.number(), List.of())));
     }
 
     private void offer(NodeId to, long last, List<AuditRecord> records) {
@@ -96,13 +95,12 @@ public final class AuditExchange implements ChannelListener, AutoCloseable {
         }
         byte[] bytes = new byte[message.remaining()];
         message.get(bytes);
-        executor.execute(
-                () -> {
-                    queued.decrementAndGet();
-                    if (!isClosed) {
-                        handle(from, bytes);
-                    }
-                });
+        executor.execute(() -> {
+            queued.decrementAndGet();
+            if (!isClosed) {
+                handle(from, bytes);
+            }
+        });
     }
 
     private void handle(NodeId from, byte[] bytes) {
@@ -147,7 +145,7 @@ public final class AuditExchange implements ChannelListener, AutoCloseable {
                 out.writeBytes(JsonMappers.STRICT.writeValueAsBytes(store.codes().of(record)));
             }
             // If the send fails, the next periodic offer restarts the exchange.
-            boolean unused = channel.send(to, ByteBuffer.wrap(out.toByteArray()));
+            boolean _ = channel.send(to, ByteBuffer.wrap(out.toByteArray()));
         } catch (JsonProcessingException e) {
             throw new IllegalStateException(e);
         }

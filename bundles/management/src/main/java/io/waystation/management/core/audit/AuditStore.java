@@ -109,7 +109,7 @@ public final class AuditStore {
     private String begin(String prefix) {
         String log = prefix + UUID.randomUUID().toString().substring(0, 8);
         try {
-            boolean unused = database.update("insert into audit_own values (?)", log);
+            boolean _ = database.update("insert into audit_own values (?)", log);
             return log;
         } catch (SQLException e) {
             throw H2Database.failed(e);
@@ -317,7 +317,7 @@ public final class AuditStore {
 
     private void begin(AuditRecord first) {
         try {
-            boolean unused =
+            boolean _ =
                     database.update(
                             "merge into audit_start values (?, ?, ?)",
                             first.log(),
@@ -338,27 +338,25 @@ public final class AuditStore {
             return;
         }
         codes.deleteBefore(log, number);
-        database.transaction(
-                connection -> {
-                    try (PreparedStatement begin =
-                                    H2Database.prepare(
-                                            connection,
-                                            "merge into audit_start select log, number,"
-                                                    + " previous_hash from audit_record"
-                                                    + " where log = ? and number = ?",
-                                            log,
-                                            number);
-                            PreparedStatement delete =
-                                    H2Database.prepare(
-                                            connection,
-                                            "delete from audit_record where log = ?"
-                                                    + " and number < ?",
-                                            log,
-                                            number)) {
-                        begin.executeUpdate();
-                        delete.executeUpdate();
-                    }
-                });
+        database.transaction(connection -> {
+            try (PreparedStatement begin =
+                            H2Database.prepare(
+                                    connection,
+                                    "merge into audit_start select log, number,"
+                                            + " previous_hash from audit_record"
+                                            + " where log = ? and number = ?",
+                                    log,
+                                    number);
+                    PreparedStatement delete =
+                            H2Database.prepare(
+                                    connection,
+                                    "delete from audit_record where log = ?" + " and number < ?",
+                                    log,
+                                    number)) {
+                begin.executeUpdate();
+                delete.executeUpdate();
+            }
+        });
     }
 
     private boolean insert(AuditRecord record) {

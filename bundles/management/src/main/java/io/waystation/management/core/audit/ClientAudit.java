@@ -136,7 +136,7 @@ public final class ClientAudit implements AutoCloseable {
     }
 
     private void later(Runnable task) {
-        Future<?> unused = writer.schedule(task, ACTIVATION_DELAY_S, TimeUnit.SECONDS);
+        Future<?> _ = writer.schedule(task, ACTIVATION_DELAY_S, TimeUnit.SECONDS);
     }
 
     private void reportDropped() {

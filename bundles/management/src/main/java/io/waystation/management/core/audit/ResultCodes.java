@@ -51,7 +51,7 @@ public final class ResultCodes {
 
     private void update(String sql, Object... values) {
         try {
-            boolean unused = database.update(sql, values);
+            boolean _ = database.update(sql, values);
         } catch (SQLException e) {
             throw H2Database.failed(e);
         }

@@ -18,11 +18,10 @@ public final class AccountMergeRules implements MergeRules {
         Map<String, String> items = new TreeMap<>(documents);
         items.keySet().removeIf(Account::isKey);
         Account.all(documents)
-                .forEach(
-                        account -> {
-                            items.put(Account.KEY + account.name(), withPassword(account, ""));
-                            items.put(PASSWORD + account.name(), account.passwordHash());
-                        });
+                .forEach(account -> {
+                    items.put(Account.KEY + account.name(), withPassword(account, ""));
+                    items.put(PASSWORD + account.name(), account.passwordHash());
+                });
         return items;
     }
 
@@ -31,13 +30,12 @@ public final class AccountMergeRules implements MergeRules {
         Map<String, String> documents = new TreeMap<>(items);
         documents.keySet().removeIf(key -> Account.isKey(key) || key.startsWith(PASSWORD));
         Account.all(items)
-                .forEach(
-                        account -> {
-                            String hash = items.get(PASSWORD + account.name());
-                            if (hash != null) {
-                                documents.put(account.key(), withPassword(account, hash));
-                            }
-                        });
+                .forEach(account -> {
+                    String hash = items.get(PASSWORD + account.name());
+                    if (hash != null) {
+                        documents.put(account.key(), withPassword(account, hash));
+                    }
+                });
         return documents;
     }
 

@@ -143,15 +143,14 @@ public final class Accounts {
             Function<KeyValues, Map<String, String>> checkedUpdates) {
         String name = name(typedName);
         String hash = passwords.hash(password);
-        store.change(
-                stored -> {
-                    Map<String, String> updates = new TreeMap<>(checkedUpdates.apply(stored));
-                    if (find(stored, name).isPresent()) {
-                        throw Rejection.ALREADY_EXISTS.exception(name);
-                    }
-                    updates.putAll(put(new Account(name, grant, hash, 0, 0, versionAfter(stored))));
-                    return updates;
-                });
+        store.change(stored -> {
+            Map<String, String> updates = new TreeMap<>(checkedUpdates.apply(stored));
+            if (find(stored, name).isPresent()) {
+                throw Rejection.ALREADY_EXISTS.exception(name);
+            }
+            updates.putAll(put(new Account(name, grant, hash, 0, 0, versionAfter(stored))));
+            return updates;
+        });
         return find(name).orElseThrow(() -> missing(name));
     }
 
@@ -185,7 +184,7 @@ public final class Accounts {
         store.refreshIfPossible();
         Account account = find(name).orElse(null);
         if (account == null) {
-            boolean unused = passwords.matches(password, decoyHash);
+            boolean _ = passwords.matches(password, decoyHash);
             throw wrongCredentials();
         }
         refuseLocked(account);
@@ -227,12 +226,11 @@ public final class Accounts {
      */
     private Account updateFailures(String name, UnaryOperator<Account> update) {
         Account[] result = new Account[1];
-        store.changeWithLocalFallback(
-                stored -> {
-                    Account account = find(stored, name).orElseThrow(Accounts::wrongCredentials);
-                    result[0] = update.apply(account);
-                    return result[0].equals(account) ? Map.of() : put(result[0]);
-                });
+        store.changeWithLocalFallback(stored -> {
+            Account account = find(stored, name).orElseThrow(Accounts::wrongCredentials);
+            result[0] = update.apply(account);
+            return result[0].equals(account) ? Map.of() : put(result[0]);
+        });
         return result[0];
     }
 
@@ -252,13 +250,12 @@ public final class Accounts {
     List<User> list() {
         long nowMs = clock.millis();
         return all(store.current()).stream()
-                .map(
-                        account ->
-                                new User(
-                                        account.name(),
-                                        account.grant().role(),
-                                        account.grant().limitedRoles(),
-                                        account.lockedUntilMs() > nowMs))
+                .map(account ->
+                        new User(
+                                account.name(),
+                                account.grant().role(),
+                                account.grant().limitedRoles(),
+                                account.lockedUntilMs() > nowMs))
                 .toList();
     }
 
@@ -269,21 +266,18 @@ public final class Accounts {
      *     INVALID for the last administrator
      */
     void changeRole(User expected, Grant grant) {
-        store.change(
-                stored -> {
-                    Account account = existing(stored, expected.name());
-                    if (!account.grant().equals(expected.grant())) {
-                        throw Rejection.MODIFIED.exception(account.grant());
-                    }
-                    checkNotLastAdministrator(stored, account);
-                    grant.validate(stored);
-                    Map<String, String> changes = removal(stored, account.name());
-                    changes.putAll(
-                            put(
-                                    account.withSecrets(
-                                            grant, account.passwordHash(), versionAfter(stored))));
-                    return changes;
-                });
+        store.change(stored -> {
+            Account account = existing(stored, expected.name());
+            if (!account.grant().equals(expected.grant())) {
+                throw Rejection.MODIFIED.exception(account.grant());
+            }
+            checkNotLastAdministrator(stored, account);
+            grant.validate(stored);
+            Map<String, String> changes = removal(stored, account.name());
+            changes.putAll(
+                    put(account.withSecrets(grant, account.passwordHash(), versionAfter(stored))));
+            return changes;
+        });
     }
 
     /**
@@ -301,17 +295,16 @@ public final class Accounts {
             throw e.at("current");
         }
         String hash = passwords.hash(password);
-        store.change(
-                stored -> {
-                    Account account = existing(stored, name);
-                    if (account.secretsVersion() != known.secretsVersion()) {
-                        throw Reason.CONFLICT.because(
-                                "MODIFIED_CONCURRENTLY",
-                                "{0} was modified concurrently; reload and retry",
-                                name);
-                    }
-                    return put(account.withSecrets(account.grant(), hash, versionAfter(stored)));
-                });
+        store.change(stored -> {
+            Account account = existing(stored, name);
+            if (account.secretsVersion() != known.secretsVersion()) {
+                throw Reason.CONFLICT.because(
+                        "MODIFIED_CONCURRENTLY",
+                        "{0} was modified concurrently; reload and retry",
+                        name);
+            }
+            return put(account.withSecrets(account.grant(), hash, versionAfter(stored)));
+        });
         return find(name).orElseThrow(() -> missing(name));
     }
 
@@ -323,18 +316,14 @@ public final class Accounts {
     void resetPassword(String typedName, String password, Consumer<KeyValues> condition) {
         String name = name(typedName);
         String hash = passwords.hash(password);
-        store.change(
-                stored -> {
-                    condition.accept(stored);
-                    Account account =
-                            find(stored, name)
-                                    .orElseThrow(
-                                            () ->
-                                                    Rejection.NO_ACCOUNT.exception(
-                                                            name, administrators(stored)));
-                    return put(
-                            new Account(name, account.grant(), hash, 0, 0, versionAfter(stored)));
-                });
+        store.change(stored -> {
+            condition.accept(stored);
+            Account account =
+                    find(stored, name)
+                            .orElseThrow(() ->
+                                    Rejection.NO_ACCOUNT.exception(name, administrators(stored)));
+            return put(new Account(name, account.grant(), hash, 0, 0, versionAfter(stored)));
+        });
     }
 
     private static List<String> administrators(KeyValues stored) {
@@ -342,11 +331,10 @@ public final class Accounts {
     }
 
     void remove(String name) {
-        store.change(
-                stored -> {
-                    checkNotLastAdministrator(stored, existing(stored, name));
-                    return removal(stored, name);
-                });
+        store.change(stored -> {
+            checkNotLastAdministrator(stored, existing(stored, name));
+            return removal(stored, name);
+        });
     }
 
     private static Account existing(KeyValues stored, String name) {

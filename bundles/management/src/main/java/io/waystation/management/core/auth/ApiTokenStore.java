@@ -52,38 +52,33 @@ public record ApiTokenStore(KeyValueCache store) {
         byte[] random = new byte[SECRET_BYTES];
         new SecureRandom().nextBytes(random);
         String secret = ApiToken.PREFIX + HexFormat.of().formatHex(random);
-        store.change(
-                stored -> {
-                    if (keyOfName(stored.values(), token.name()).isPresent()) {
-                        throw Reason.CONFLICT
-                                .because(
-                                        "TOKEN_EXISTS",
-                                        "The token {0} already exists",
-                                        token.name())
-                                .at("name");
-                    }
-                    if (tokens(stored.values()).size() >= TOKENS_MAX) {
-                        throw Reason.INVALID.because(
-                                "TOO_MANY_TOKENS",
-                                "There are already {0} tokens; revoke one first",
-                                TOKENS_MAX);
-                    }
-                    token.grant().validate(stored);
-                    String prefix = token.grant().isBuiltIn() ? KEY : LIMITED_KEY;
-                    return Map.of(prefix + hash(secret), encode(token));
-                });
+        store.change(stored -> {
+            if (keyOfName(stored.values(), token.name()).isPresent()) {
+                throw Reason.CONFLICT
+                        .because("TOKEN_EXISTS", "The token {0} already exists", token.name())
+                        .at("name");
+            }
+            if (tokens(stored.values()).size() >= TOKENS_MAX) {
+                throw Reason.INVALID.because(
+                        "TOO_MANY_TOKENS",
+                        "There are already {0} tokens; revoke one first",
+                        TOKENS_MAX);
+            }
+            token.grant().validate(stored);
+            String prefix = token.grant().isBuiltIn() ? KEY : LIMITED_KEY;
+            return Map.of(prefix + hash(secret), encode(token));
+        });
         return secret;
     }
 
     void revoke(String name) {
-        store.change(
-                stored -> {
-                    Optional<String> key = keyOfName(stored.values(), name);
-                    if (key.isEmpty()) {
-                        throw Reason.NOT_FOUND.because("NO_TOKEN", "There is no token {0}", name);
-                    }
-                    return Map.of(key.get(), "");
-                });
+        store.change(stored -> {
+            Optional<String> key = keyOfName(stored.values(), name);
+            if (key.isEmpty()) {
+                throw Reason.NOT_FOUND.because("NO_TOKEN", "There is no token {0}", name);
+            }
+            return Map.of(key.get(), "");
+        });
     }
 
     private static Optional<String> keyOfName(Map<String, String> values, String name) {
@@ -95,10 +90,8 @@ public record ApiTokenStore(KeyValueCache store) {
 
     static Map<String, ApiToken> tokens(Map<String, String> values) {
         return values.entrySet().stream()
-                .filter(
-                        entry ->
-                                entry.getKey().startsWith(KEY)
-                                        || entry.getKey().startsWith(LIMITED_KEY))
+                .filter(entry ->
+                        entry.getKey().startsWith(KEY) || entry.getKey().startsWith(LIMITED_KEY))
                 .collect(Collectors.toMap(Map.Entry::getKey, entry -> decode(entry.getValue())));
     }
 

@@ -122,13 +122,9 @@ public final class ResumeToken {
     public Optional<Account> redeem(
             String candidate, Function<String, Optional<Account>> accounts) {
         return use(candidate)
-                .flatMap(
-                        known ->
-                                accounts.apply(known.name())
-                                        .filter(
-                                                found ->
-                                                        found.credentials()
-                                                                .equals(known.secrets())));
+                .flatMap(known ->
+                        accounts.apply(known.name())
+                                .filter(found -> found.credentials().equals(known.secrets())));
     }
 
     /** Redeems a token that was issued to an identity provider's user. */

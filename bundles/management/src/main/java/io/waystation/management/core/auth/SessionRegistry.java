@@ -111,7 +111,7 @@ public final class SessionRegistry {
     }
 
     public void end(Session session) {
-        boolean unused = endIfActive(session);
+        boolean _ = endIfActive(session);
     }
 
     /** Ends a session, and returns false if another thread has already done so. */

@@ -109,8 +109,7 @@ final class KeyValueCopies {
                 .each(
                         "select * from key_value",
                         row -> {
-                            String unused =
-                                    values.put(row.getString("name"), row.getString("text"));
+                            String _ = values.put(row.getString("name"), row.getString("text"));
                         });
         List<Long> revision =
                 database.get()
@@ -199,7 +198,7 @@ final class KeyValueCopies {
         if (!isColumnWide
                 && next.values().values().stream()
                         .anyMatch(value -> value.length() > SharedLimits.VALUE_CHARS_MAX)) {
-            boolean unused =
+            boolean _ =
                     rows.update(
                             "alter table key_value alter column text set data type varchar("
                                     + SharedLimits.ENCRYPTED_CHARS_MAX

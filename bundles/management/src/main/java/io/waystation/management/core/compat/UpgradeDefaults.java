@@ -43,9 +43,8 @@ public final class UpgradeDefaults implements AutoCloseable {
         this.features = features;
         unfollow = store.follow(this::update);
         subscription =
-                cluster.map(
-                        source ->
-                                source.subscribe(snapshot -> submit(source, snapshot.keyValues())));
+                cluster.map(source ->
+                        source.subscribe(snapshot -> submit(source, snapshot.keyValues())));
     }
 
     /** A new installation goes from level 1, while it forms, straight to the latest level. */
@@ -77,7 +76,7 @@ public final class UpgradeDefaults implements AutoCloseable {
 
     private void submit(KeyValueCache.Source cluster, KeyValues shared) {
         Map<String, String> changes = changes(shared);
-        boolean unused = changes.isEmpty() || cluster.change(shared.revision(), changes);
+        boolean _ = changes.isEmpty() || cluster.change(shared.revision(), changes);
     }
 
     private Map<String, String> changes(KeyValues shared) {

@@ -65,11 +65,9 @@ public record BrokerGroup(
      */
     public List<String> inSyncNodes() {
         return replicas.stream()
-                .filter(
-                        replica ->
-                                replica.state() == Replica.State.MASTER
-                                        || (replica.state() == Replica.State.SLAVE
-                                                && replica.inSync()))
+                .filter(replica ->
+                        replica.state() == Replica.State.MASTER
+                                || (replica.state() == Replica.State.SLAVE && replica.inSync()))
                 .map(Replica::node)
                 .sorted()
                 .toList();

@@ -40,7 +40,7 @@ final class Catalogue<S, T extends Comparable<T>> {
     /** Returns the current settings as the brokers report them. */
     synchronized Settings<S> settings() {
         Settings<S> now = refresh.apply(cached);
-        List<T> unused = entries(now);
+        List<T> _ = entries(now);
         return now;
     }
 

@@ -195,13 +195,12 @@ public final class Cluster implements AutoCloseable {
     /** Like {@link #request(String, Function)}, for a master that is already known. */
     public static <T> T request(GroupTopics master, Function<GroupTopics, T> request) {
         return ifSupported(master, request)
-                .orElseThrow(
-                        () ->
-                                Reason.FAILED.because(
-                                        "MASTER_LACKS_REQUEST",
-                                        "The master of broker group {0} runs an earlier release,"
-                                                + " which cannot do this. Upgrade that node",
-                                        master.name()));
+                .orElseThrow(() ->
+                        Reason.FAILED.because(
+                                "MASTER_LACKS_REQUEST",
+                                "The master of broker group {0} runs an earlier release,"
+                                        + " which cannot do this. Upgrade that node",
+                                master.name()));
     }
 
     /** Returns all topics, including system, retry and dead-letter topics, sorted by name. */

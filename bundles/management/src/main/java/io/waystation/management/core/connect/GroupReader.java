@@ -185,19 +185,14 @@ public final class GroupReader {
                     (group, address) ->
                             CompletableFuture.supplyAsync(
                                     () -> request.apply(group, address), threads);
-            addresses.forEach(
-                    (group, replicas) ->
-                            pending.put(
-                                    group,
-                                    replicas.stream()
-                                            .map(address -> ask.apply(group, address))
-                                            .toList()));
+            addresses.forEach((group, replicas) ->
+                    pending.put(
+                            group,
+                            replicas.stream().map(address -> ask.apply(group, address)).toList()));
         }
         Map<String, List<ReplicaFacts>> reports = new LinkedHashMap<>();
-        pending.forEach(
-                (name, responses) ->
-                        reports.put(
-                                name, responses.stream().map(CompletableFuture::join).toList()));
+        pending.forEach((name, responses) ->
+                reports.put(name, responses.stream().map(CompletableFuture::join).toList()));
         return reports;
     }
 
@@ -233,17 +228,16 @@ public final class GroupReader {
                 authority.minInSync(),
                 Knowledge.ALONE,
                 reports.stream()
-                        .map(
-                                facts ->
-                                        replica(
-                                                facts.node(),
-                                                facts,
-                                                authority,
-                                                new Standing(
-                                                        authority.inSync().contains(facts.node()),
-                                                        false,
-                                                        false,
-                                                        false)))
+                        .map(facts ->
+                                replica(
+                                        facts.node(),
+                                        facts,
+                                        authority,
+                                        new Standing(
+                                                authority.inSync().contains(facts.node()),
+                                                false,
+                                                false,
+                                                false)))
                         .toList());
     }
 
@@ -325,14 +319,12 @@ public final class GroupReader {
                 minInSync(group, anyReplica),
                 Knowledge.valueOf(group.phase().name()),
                 group.members().stream()
-                        .map(
-                                member ->
-                                        replica(
-                                                member.value(),
-                                                byNode.getOrDefault(
-                                                        member.value(), ReplicaFacts.NONE),
-                                                authority,
-                                                standing(group, member)))
+                        .map(member ->
+                                replica(
+                                        member.value(),
+                                        byNode.getOrDefault(member.value(), ReplicaFacts.NONE),
+                                        authority,
+                                        standing(group, member)))
                         .toList());
     }
 

@@ -90,10 +90,8 @@ public record ReplicaFacts(
     /** Returns whether the replica has detected that its own log differs from the group's. */
     boolean isDiverged() {
         return alarms().stream()
-                .anyMatch(
-                        alarm ->
-                                alarm.kind().equals("REPLICA_DIVERGED")
-                                        && alarm.subject().equals(node()));
+                .anyMatch(alarm ->
+                        alarm.kind().equals("REPLICA_DIVERGED") && alarm.subject().equals(node()));
     }
 
     long committed() {

@@ -130,10 +130,8 @@ public final class NodeServices implements CallServer, AutoCloseable {
         try {
             for (ManagementFeature feature : features) {
                 feature.endpoints()
-                        .forEach(
-                                type ->
-                                        userFactories.putIfAbsent(
-                                                type, user -> user.construct(type)));
+                        .forEach(type ->
+                                userFactories.putIfAbsent(type, user -> user.construct(type)));
                 feature.start(this);
             }
             startTasks.forEach(Runnable::run);

@@ -19,6 +19,7 @@ import java.util.stream.Stream;
  * the session, such as its {@code ActionContext}; one of the {@link NodeServices}; another endpoint
  * class; a {@link Dynamic} service; or a record of these.
  */
+@SuppressWarnings("ReferenceEquality") // identity is meant
 public final class UserServices {
     private final NodeServices node;
     private final Object[] session;

@@ -52,9 +52,8 @@ public final class VersionedItems {
     /** Starts counting changes from the given items. */
     public static VersionedItems start(long baseline, Map<String, String> items) {
         VersionedItems started = new VersionedItems(baseline, items);
-        items.forEach(
-                (key, value) ->
-                        started.versions.put(hash(key), new ItemVersion(0, 0, hash(value))));
+        items.forEach((key, value) ->
+                started.versions.put(hash(key), new ItemVersion(0, 0, hash(value))));
         return started;
     }
 
@@ -121,12 +120,11 @@ public final class VersionedItems {
             versions.keySet().removeIf(follows);
             items.keySet().removeIf(isMirrored);
         }
-        other.versions.forEach(
-                (id, version) -> {
-                    if (follows.test(id)) {
-                        mergeItem(id, version.swapped(), other.value(id), rules);
-                    }
-                });
+        other.versions.forEach((id, version) -> {
+            if (follows.test(id)) {
+                mergeItem(id, version.swapped(), other.value(id), rules);
+            }
+        });
         dropOldTombstones(other);
     }
 

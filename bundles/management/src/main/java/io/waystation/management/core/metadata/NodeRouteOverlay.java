@@ -33,13 +33,12 @@ public final class NodeRouteOverlay implements RouteOverlay {
     public NodeRouteOverlay(@Reference NodeMetadata metadata) {
         KeyValueCache store = metadata.store();
         unfollow =
-                store.follow(
-                        () ->
-                                isMigrating =
-                                        store.view()
-                                                .stored()
-                                                .values()
-                                                .containsKey(DocumentType.MIGRATION.key()));
+                store.follow(() ->
+                        isMigrating =
+                                store.view()
+                                        .stored()
+                                        .values()
+                                        .containsKey(DocumentType.MIGRATION.key()));
     }
 
     @Override

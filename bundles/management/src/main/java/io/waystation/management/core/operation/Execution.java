@@ -70,7 +70,7 @@ public final class Execution {
     /** Waits, and then does a {@link #check}. */
     public void pause(Duration duration) {
         try {
-            boolean unused = stopping.await(duration.toNanos(), TimeUnit.NANOSECONDS);
+            boolean _ = stopping.await(duration.toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new Abandoned();

@@ -82,10 +82,9 @@ public final class OperationLedger {
                             shared.refreshIfPossible();
                             return find(id);
                         })
-                .orElseThrow(
-                        () ->
-                                Reason.NOT_FOUND.because(
-                                        "OPERATION_UNKNOWN", "There is no operation {0}", id));
+                .orElseThrow(() ->
+                        Reason.NOT_FOUND.because(
+                                "OPERATION_UNKNOWN", "There is no operation {0}", id));
     }
 
     private Optional<Operation> find(String id) {
@@ -122,14 +121,13 @@ public final class OperationLedger {
 
     private static List<Text> conflicts(Stream<Operation> others, List<Operation.Lock> wanted) {
         return others.filter(other -> other.blocks(wanted))
-                .map(
-                        other ->
-                                Text.of(
-                                        "OPERATION_CONFLICT",
-                                        "Another operation is in progress: {0} ({1}). Wait until it"
-                                                + " has ended",
-                                        other.title(),
-                                        other.id()))
+                .map(other ->
+                        Text.of(
+                                "OPERATION_CONFLICT",
+                                "Another operation is in progress: {0} ({1}). Wait until it"
+                                        + " has ended",
+                                other.title(),
+                                other.id()))
                 .toList();
     }
 
@@ -249,11 +247,10 @@ public final class OperationLedger {
                     List<Entry> entries = current(stored.stream(), values).toList();
                     isReplaced.set(entries.stream().anyMatch(applies));
                     return entries.stream()
-                            .map(
-                                    entry ->
-                                            applies.test(entry)
-                                                    ? entry.with(change.apply(entry.operation()))
-                                                    : entry)
+                            .map(entry ->
+                                    applies.test(entry)
+                                            ? entry.with(change.apply(entry.operation()))
+                                            : entry)
                             .toList();
                 });
         return isReplaced.get();
@@ -282,15 +279,10 @@ public final class OperationLedger {
 
     /** Updates entries with what has happened since their owners wrote them. */
     private Stream<Entry> current(Stream<Entry> entries, KeyValues values) {
-        return entries.map(
-                entry ->
-                        newerStatus(entry, values)
-                                .map(
-                                        status ->
-                                                entry.with(
-                                                        entry.operation()
-                                                                .with(status, clock.millis())))
-                                .orElse(entry));
+        return entries.map(entry ->
+                newerStatus(entry, values)
+                        .map(status -> entry.with(entry.operation().with(status, clock.millis())))
+                        .orElse(entry));
     }
 
     private Optional<Status> newerStatus(Entry entry, KeyValues values) {

@@ -173,14 +173,13 @@ public final class OperationRunner implements AutoCloseable {
 
     void launch(Execution execution, Job job) {
         try {
-            threads.execute(
-                    () -> {
-                        try {
-                            execution.run(job);
-                        } finally {
-                            release(execution);
-                        }
-                    });
+            threads.execute(() -> {
+                try {
+                    execution.run(job);
+                } finally {
+                    release(execution);
+                }
+            });
         } catch (RejectedExecutionException closed) {
             release(execution);
         }

@@ -78,12 +78,11 @@ public final class OperationsFeature implements ManagementFeature {
                                                 operation.owner(), IS_EXECUTING, operation.id())));
         calls.serve(IS_EXECUTING, runner::isExecuting);
         PeriodicRefresh poller = new PeriodicRefresh("operations", runner::poll);
-        node.onStarted(
-                () -> {
-                    poller.start();
-                    // Registered last, so that jobs stop before the services that they use.
-                    node.onStop(runner::close);
-                    node.onStop(poller::close);
-                });
+        node.onStarted(() -> {
+            poller.start();
+            // Registered last, so that jobs stop before the services that they use.
+            node.onStop(runner::close);
+            node.onStop(poller::close);
+        });
     }
 }

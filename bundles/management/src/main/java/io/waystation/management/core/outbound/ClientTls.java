@@ -57,11 +57,8 @@ public final class ClientTls {
     /** Returns the subject and serial number of each certificate, for the audit log. */
     public static List<String> describe(String pem) {
         return Pem.certificates(pem).stream()
-                .map(
-                        each ->
-                                each.getSubjectX500Principal()
-                                        + " #"
-                                        + each.getSerialNumber().toString(16))
+                .map(each ->
+                        each.getSubjectX500Principal() + " #" + each.getSerialNumber().toString(16))
                 .toList();
     }
 

@@ -38,13 +38,10 @@ public record TrustedProxies(List<IpNetwork> networks) {
         }
         return new TrustedProxies(
                 entries.stream()
-                        .map(
-                                entry ->
-                                        network(entry)
-                                                .orElseThrow(
-                                                        () ->
-                                                                Rejection.PROXY_ADDRESS.exception(
-                                                                        entry)))
+                        .map(entry ->
+                                network(entry)
+                                        .orElseThrow(
+                                                () -> Rejection.PROXY_ADDRESS.exception(entry)))
                         .toList());
     }
 
@@ -55,16 +52,11 @@ public record TrustedProxies(List<IpNetwork> networks) {
             return Optional.empty();
         }
         return address(parts.group(1))
-                .flatMap(
-                        address -> {
-                            int bitsMax = address.getAddress().length * Byte.SIZE;
-                            int bits =
-                                    parts.group(2) == null
-                                            ? bitsMax
-                                            : Integer.parseInt(parts.group(2));
-                            return Optional.of(new IpNetwork(address, bits))
-                                    .filter(_ -> bits <= bitsMax);
-                        });
+                .flatMap(address -> {
+                    int bitsMax = address.getAddress().length * Byte.SIZE;
+                    int bits = parts.group(2) == null ? bitsMax : Integer.parseInt(parts.group(2));
+                    return Optional.of(new IpNetwork(address, bits)).filter(_ -> bits <= bitsMax);
+                });
     }
 
     /** Parses an IPv4 or IPv6 address. Returns empty for anything else, including a host name. */

@@ -52,14 +52,13 @@ public final class NodeOutcomes<R> {
             BiFunction<String, R, T> responded,
             BiFunction<String, ManagementException, T> unknown) {
         return outcomes.stream()
-                .map(
-                        outcome ->
-                                switch (outcome) {
-                                    case Responded<R>(String node, R response) ->
-                                            responded.apply(node, response);
-                                    case Unknown<R>(String node, ManagementException cause) ->
-                                            unknown.apply(node, cause);
-                                })
+                .map(outcome ->
+                        switch (outcome) {
+                            case Responded<R>(String node, R response) ->
+                                    responded.apply(node, response);
+                            case Unknown<R>(String node, ManagementException cause) ->
+                                    unknown.apply(node, cause);
+                        })
                 .toList();
     }
 }

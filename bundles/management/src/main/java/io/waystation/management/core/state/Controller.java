@@ -76,7 +76,7 @@ public final class Controller {
      *     no master was elected
      */
     public void elect(String group, long version, String node) {
-        Optional<GroupRecord> unused =
+        Optional<GroupRecord> _ =
                 call(
                         MastershipAdmin.class,
                         admin ->
@@ -94,16 +94,15 @@ public final class Controller {
         return call(
                         MastershipAdmin.class,
                         admin -> admin.handOver(new GroupName(group), new NodeId(candidate)))
-                .orElseThrow(
-                        () ->
-                                Reason.INVALID.because(
-                                        "STANDALONE_HAND_OVER",
-                                        "This node is standalone: no other replica can take over"));
+                .orElseThrow(() ->
+                        Reason.INVALID.because(
+                                "STANDALONE_HAND_OVER",
+                                "This node is standalone: no other replica can take over"));
     }
 
     /** Requests a handover in a group that elects its own master. Does not wait for the result. */
     public void orderHandOver(String name, String from, String to) {
-        Optional<GroupName> unused =
+        Optional<GroupName> _ =
                 call(
                         MastershipAdmin.class,
                         admin -> {
@@ -116,7 +115,7 @@ public final class Controller {
     /** Records the cause of a master change in the group's election history. */
     public void explain(String group, String masterTerm, Election.Cause cause) {
         String[] term = masterTerm.split("\\.", -1);
-        Optional<GroupName> unused =
+        Optional<GroupName> _ =
                 call(
                         MastershipAdmin.class,
                         admin -> {
@@ -166,7 +165,7 @@ public final class Controller {
      *     not confirm it
      */
     public void changeTopology(String author, TopologyChange change) {
-        Topology unused =
+        Topology _ =
                 call(TopologyAdmin.class, admin -> admin.change(author, change))
                         .orElseThrow(Controller::standaloneError);
     }

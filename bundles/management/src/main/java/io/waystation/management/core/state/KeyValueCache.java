@@ -112,7 +112,7 @@ public final class KeyValueCache implements AutoCloseable {
 
     /** Subscribes to the cluster's store, unless that has been done. Does not block. */
     public void start() {
-        Optional<Subscription> unused = subscription();
+        Optional<Subscription> _ = subscription();
     }
 
     /** Returns whether it follows the cluster's store, which a restore delays. */
@@ -237,7 +237,7 @@ public final class KeyValueCache implements AutoCloseable {
         if (!wasImporting) {
             LOG.info("Importing this node's accounts and settings into the cluster");
         }
-        boolean unused = cluster.change(0, image.documents().values());
+        boolean _ = cluster.change(0, image.documents().values());
     }
 
     /** Reloads the cache from the controller, and keeps the cached values if that fails. */
@@ -316,14 +316,14 @@ public final class KeyValueCache implements AutoCloseable {
     public synchronized void restoreLocally(Map<String, String> values) {
         long revision = image.documents().revision();
         if (source.isEmpty() || revision == 0) {
-            boolean unused = changeLocally(revision, values);
+            boolean _ = changeLocally(revision, values);
         }
     }
 
     /** Changes only this node's cache. In a cluster, it lasts until the controller has values. */
     public synchronized void overlay(Function<KeyValues, Map<String, String>> work) {
         Map<String, String> changes = encrypting(work, false).apply(view);
-        boolean unused = changes.isEmpty() || changeLocally(image.documents().revision(), changes);
+        boolean _ = changes.isEmpty() || changeLocally(image.documents().revision(), changes);
     }
 
     /**

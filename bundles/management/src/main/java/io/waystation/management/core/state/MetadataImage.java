@@ -28,11 +28,10 @@ public record MetadataImage(
         Map<String, String> entries = new TreeMap<>();
         configuration
                 .networks()
-                .forEach(
-                        (zone, list) ->
-                                entries.put(
-                                        Configuration.networksKey(zone),
-                                        Configuration.networksValue(list)));
+                .forEach((zone, list) ->
+                        entries.put(
+                                Configuration.networksKey(zone),
+                                Configuration.networksValue(list)));
         return new MetadataImage(documents, entries, defaults);
     }
 

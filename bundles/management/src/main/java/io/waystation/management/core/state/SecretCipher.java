@@ -160,10 +160,9 @@ public final class SecretCipher {
         }
         if (!unreadable.isEmpty()) {
             plain.keySet()
-                    .removeIf(
-                            name ->
-                                    SecretEntries.holdsSecret(
-                                            name, stored.values().getOrDefault(name, "")));
+                    .removeIf(name ->
+                            SecretEntries.holdsSecret(
+                                    name, stored.values().getOrDefault(name, "")));
             plain.put(SecretEntries.OMITTED, "true");
         }
         KeyValues readable =

@@ -54,10 +54,9 @@ public record SecretView(
     public Map<String, String> encrypted() {
         Map<String, String> entries = new TreeMap<>(stored.values());
         entries.entrySet()
-                .removeIf(
-                        entry ->
-                                !SecretsKey.isEncrypted(entry.getValue())
-                                        && !entry.getKey().equals(SecretEntries.RECOVERY));
+                .removeIf(entry ->
+                        !SecretsKey.isEncrypted(entry.getValue())
+                                && !entry.getKey().equals(SecretEntries.RECOVERY));
         return entries;
     }
 

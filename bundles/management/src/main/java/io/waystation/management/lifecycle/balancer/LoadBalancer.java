@@ -85,14 +85,13 @@ public final class LoadBalancer {
                 ? ""
                 : TrustedProxies.address(text)
                         .map(InetAddress::getHostAddress)
-                        .orElseThrow(
-                                () ->
-                                        Reason.INVALID
-                                                .because(
-                                                        "BALANCER_BIND",
-                                                        "The listening address must be an IP"
-                                                            + " address without a port, or empty")
-                                                .at("bind"));
+                        .orElseThrow(() ->
+                                Reason.INVALID
+                                        .because(
+                                                "BALANCER_BIND",
+                                                "The listening address must be an IP"
+                                                        + " address without a port, or empty")
+                                        .at("bind"));
     }
 
     private BalancerPlan compute(String bind, boolean proxyProtocol) {
@@ -101,13 +100,12 @@ public final class LoadBalancer {
                         .view()
                         .map(ControllerView::state)
                         .filter(each -> !each.topology().isEmpty())
-                        .orElseThrow(
-                                () ->
-                                        Reason.CONFLICT.because(
-                                                "BALANCER_NEEDS_CLUSTER",
-                                                "A published address needs a cluster whose nodes"
-                                                        + " have registered. Set up a cluster, or"
-                                                        + " finalize its upgrade"));
+                        .orElseThrow(() ->
+                                Reason.CONFLICT.because(
+                                        "BALANCER_NEEDS_CLUSTER",
+                                        "A published address needs a cluster whose nodes"
+                                                + " have registered. Set up a cluster, or"
+                                                + " finalize its upgrade"));
         Map<GroupName, PublishedAddress> published = new TreeMap<>();
         state.groups()
                 .forEach(
@@ -173,9 +171,8 @@ public final class LoadBalancer {
                                 + " close the connections to a target that fails its check."));
         List<GroupName> unpublished =
                 layout.published().keySet().stream()
-                        .filter(
-                                group ->
-                                        PublishedAddress.NONE.equals(layout.published().get(group)))
+                        .filter(group ->
+                                PublishedAddress.NONE.equals(layout.published().get(group)))
                         .toList();
         if (!unpublished.isEmpty()) {
             notes.add(

@@ -43,13 +43,12 @@ record ClientCheck(
     /** Returns the masters that have responded, by group. */
     static Map<String, Master> masters(Map<String, List<ReplicaFacts>> replicas) {
         Map<String, Master> masters = new TreeMap<>();
-        replicas.forEach(
-                (group, reports) -> {
-                    ReplicaFacts newest = GroupReader.newest(reports);
-                    if (newest.state() == Replica.State.MASTER && !newest.isRelayed()) {
-                        masters.put(group, new Master(newest.node(), newest.address()));
-                    }
-                });
+        replicas.forEach((group, reports) -> {
+            ReplicaFacts newest = GroupReader.newest(reports);
+            if (newest.state() == Replica.State.MASTER && !newest.isRelayed()) {
+                masters.put(group, new Master(newest.node(), newest.address()));
+            }
+        });
         return masters;
     }
 
@@ -60,17 +59,15 @@ record ClientCheck(
     static Set<Set<String>> placements(
             Map<String, Master> masters, Function<String, Map<String, TopicConfig>> topicsAt) {
         Map<String, Set<String>> groups = new HashMap<>();
-        masters.forEach(
-                (group, master) -> {
-                    for (TopicConfig topic : topicsAt.apply(master.address()).values()) {
-                        if (Topic.isUserTopic(topic.topicName())
-                                && topic.writeQueueNums() > 0
-                                && (topic.perm() & QueueData.PERM_WRITE) != 0) {
-                            groups.computeIfAbsent(topic.topicName(), _ -> new TreeSet<>())
-                                    .add(group);
-                        }
-                    }
-                });
+        masters.forEach((group, master) -> {
+            for (TopicConfig topic : topicsAt.apply(master.address()).values()) {
+                if (Topic.isUserTopic(topic.topicName())
+                        && topic.writeQueueNums() > 0
+                        && (topic.perm() & QueueData.PERM_WRITE) != 0) {
+                    groups.computeIfAbsent(topic.topicName(), _ -> new TreeSet<>()).add(group);
+                }
+            }
+        });
         return groups.isEmpty() ? Set.of(masters.keySet()) : Set.copyOf(groups.values());
     }
 

@@ -39,12 +39,11 @@ public record ClusterHealth(int nodesUp, int nodes, int groupsUp, int groups, bo
                 nodes.size(),
                 (int)
                         groups.stream()
-                                .filter(
-                                        group ->
-                                                group.acceptsWrites()
-                                                        && !link.lacksPrimary(group.name())
-                                                        && !lacksPrimary(group, alarms)
-                                                        && !failsProbes(group, alarms))
+                                .filter(group ->
+                                        group.acceptsWrites()
+                                                && !link.lacksPrimary(group.name())
+                                                && !lacksPrimary(group, alarms)
+                                                && !failsProbes(group, alarms))
                                 .count(),
                 groups.size(),
                 alarms.stream().anyMatch(alarm -> !alarm.type().concernsApplications())
@@ -56,10 +55,8 @@ public record ClusterHealth(int nodesUp, int nodes, int groupsUp, int groups, bo
 
     private static boolean failsProbes(BrokerGroup group, List<Alarm> alarms) {
         return alarms.stream()
-                .anyMatch(
-                        alarm ->
-                                alarm.is("GROUP_UNAVAILABLE")
-                                        && alarm.subject().equals(group.name()));
+                .anyMatch(alarm ->
+                        alarm.is("GROUP_UNAVAILABLE") && alarm.subject().equals(group.name()));
     }
 
     /** At a mirror site, or a former one, a group has a master even while it accepts no writes. */

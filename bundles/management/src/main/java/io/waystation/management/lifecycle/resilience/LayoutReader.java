@@ -128,25 +128,20 @@ public final class LayoutReader {
         return cluster.brokerGroups().routes().values().stream()
                 .filter(group -> group.publishedAddress() != null)
                 .map(BrokerData::brokerName)
-                .filter(
-                        group ->
-                                reading.replicas().getOrDefault(group, List.of()).stream()
-                                        .flatMap(replica -> replica.alarms().stream())
-                                        .noneMatch(
-                                                alarm ->
-                                                        alarm.kind()
-                                                                .equals("BALANCER_NOT_CHECKING")))
+                .filter(group ->
+                        reading.replicas().getOrDefault(group, List.of()).stream()
+                                .flatMap(replica -> replica.alarms().stream())
+                                .noneMatch(alarm -> alarm.kind().equals("BALANCER_NOT_CHECKING")))
                 .collect(Collectors.toSet());
     }
 
     /** Returns a finding for each client port whose health is unknown. */
     List<Finding> unprobed() {
         return probes.neverReached().stream()
-                .map(
-                        port ->
-                                Finding.Kind.NOT_PROBED
-                                        .of(port.group(), List.of(port.address()))
-                                        .withDetail("Last error: " + port.detail()))
+                .map(port ->
+                        Finding.Kind.NOT_PROBED
+                                .of(port.group(), List.of(port.address()))
+                                .withDetail("Last error: " + port.detail()))
                 .toList();
     }
 
@@ -164,11 +159,10 @@ public final class LayoutReader {
                 nodes,
                 state.voters().nodes().stream().map(NodeId::value).sorted().toList(),
                 reading.groups().stream()
-                        .map(
-                                group ->
-                                        view == null
-                                                ? standalone(group)
-                                                : replicated(group, view, reachable))
+                        .map(group ->
+                                view == null
+                                        ? standalone(group)
+                                        : replicated(group, view, reachable))
                         .toList());
     }
 
@@ -244,15 +238,13 @@ public final class LayoutReader {
         // register with them.
         List<String> inSync =
                 group.replicas().stream()
-                        .filter(
-                                replica ->
-                                        replica.inSync()
-                                                && !replica.inDoubt()
-                                                && reachable.contains(replica.node()))
-                        .filter(
-                                replica ->
-                                        replica.state() == Replica.State.MASTER
-                                                || reported.containsKey(replica.node()))
+                        .filter(replica ->
+                                replica.inSync()
+                                        && !replica.inDoubt()
+                                        && reachable.contains(replica.node()))
+                        .filter(replica ->
+                                replica.state() == Replica.State.MASTER
+                                        || reported.containsKey(replica.node()))
                         .map(Replica::node)
                         .toList();
         return new GroupLayout(

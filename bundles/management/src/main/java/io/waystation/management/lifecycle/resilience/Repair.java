@@ -29,14 +29,13 @@ record Repair(ClusterLayout current, ClusterLayout target, List<HandOver> handOv
                             names(before.members()),
                             names(after.members())));
             after.options()
-                    .forEach(
-                            (option, value) ->
-                                    steps.add(
-                                            new Step(
-                                                    after.name(),
-                                                    option,
-                                                    before.options().getOrDefault(option, ""),
-                                                    value)));
+                    .forEach((option, value) ->
+                            steps.add(
+                                    new Step(
+                                            after.name(),
+                                            option,
+                                            before.options().getOrDefault(option, ""),
+                                            value)));
             if (before.members().equals(after.members()) && !isInSync(after.name())) {
                 steps.add(
                         new Step(
@@ -88,10 +87,9 @@ record Repair(ClusterLayout current, ClusterLayout target, List<HandOver> handOv
      */
     boolean needsZoneChoice() {
         return target.groups().stream()
-                .anyMatch(
-                        group ->
-                                RepairPlanner.isInTwoZones(target, group)
-                                        && group(current, group.name()).minZones() == 1);
+                .anyMatch(group ->
+                        RepairPlanner.isInTwoZones(target, group)
+                                && group(current, group.name()).minZones() == 1);
     }
 
     private boolean isInSync(String name) {

@@ -163,13 +163,11 @@ final class RepairPlanner {
     private Optional<String> next(
             List<Member> candidates, List<String> chosen, Comparator<Member> preference) {
         Comparator<Member> byZone =
-                Comparator.comparing(
-                        node ->
-                                layout.ids(
-                                                other ->
-                                                        other.zone().equals(node.zone())
-                                                                && chosen.contains(other.id()))
-                                        .size());
+                Comparator.comparingInt(node ->
+                        layout.ids(other ->
+                                        other.zone().equals(node.zone())
+                                                && chosen.contains(other.id()))
+                                .size());
         return candidates.stream()
                 .filter(node -> !chosen.contains(node.id()))
                 .min(byZone.thenComparing(preference).thenComparing(Member::id))

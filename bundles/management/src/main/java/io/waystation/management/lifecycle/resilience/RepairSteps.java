@@ -50,12 +50,11 @@ record RepairSteps(LayoutReader reader, ClusterConfiguration configuration, Node
         if (plan.steps().size() > repair.handOvers().size()) {
             configuration.changeFor(Objects.requireNonNull(reading.view()), repair.dueChanges());
         } else if (!plan.steps().isEmpty()) {
-            nodes.balance(
-                    handOver -> {
-                        if (!handOver.isPossible()) {
-                            throw new ManagementException(Reason.FAILED, handOver.obstacle());
-                        }
-                    });
+            nodes.balance(handOver -> {
+                if (!handOver.isPossible()) {
+                    throw new ManagementException(Reason.FAILED, handOver.obstacle());
+                }
+            });
         }
         return plan.steps();
     }

@@ -102,16 +102,15 @@ public final class ResilienceCheck {
                 layout.nodes().stream().map(ClusterLayout.Member::asHealthy).toList(),
                 layout.voters(),
                 layout.groups().stream()
-                        .map(
-                                group ->
-                                        new GroupLayout(
-                                                group.name(),
-                                                group.members(),
-                                                group.members(),
-                                                group.master(),
-                                                group.options(),
-                                                group.portConflict(),
-                                                group.membersMax()))
+                        .map(group ->
+                                new GroupLayout(
+                                        group.name(),
+                                        group.members(),
+                                        group.members(),
+                                        group.master(),
+                                        group.options(),
+                                        group.portConflict(),
+                                        group.membersMax()))
                         .toList());
     }
 
@@ -125,10 +124,8 @@ public final class ResilienceCheck {
                 .ifAny("", layout.ids(node -> !node.isReachable()))
                 .forEach(faults::add);
         List<String> stopped =
-                layout.ids(
-                        node ->
-                                node.health() == Health.NOT_VOTING
-                                        && layout.voters().contains(node.id()));
+                layout.ids(node ->
+                        node.health() == Health.NOT_VOTING && layout.voters().contains(node.id()));
         Kind.VOTER_STOPPED.ifAny("", stopped).forEach(faults::add);
         for (GroupLayout group : layout.groups()) {
             if (group.master().isEmpty()) {

@@ -78,28 +78,25 @@ final class ChoiceRules {
         }
         token.replacedName()
                 .filter(name -> !name.equals(desired.name()))
-                .ifPresent(
-                        name ->
-                                problems.put(
-                                        SetupCheck.NAME,
-                                        Text.of(
-                                                        "REPLACEMENT_NAME",
-                                                        "This token replaces node {0}: use that"
-                                                                + " name",
-                                                        name)
-                                                .at("name")));
+                .ifPresent(name ->
+                        problems.put(
+                                SetupCheck.NAME,
+                                Text.of(
+                                                "REPLACEMENT_NAME",
+                                                "This token replaces node {0}: use that" + " name",
+                                                name)
+                                        .at("name")));
         token.replacedZone()
                 .filter(zone -> !zone.equals(desired.zone()))
-                .ifPresent(
-                        zone ->
-                                problems.put(
-                                        SetupCheck.ZONE,
-                                        Text.of(
-                                                        "REPLACEMENT_ZONE",
-                                                        "The replaced node is in zone {0}: use that"
-                                                                + " zone, and change it afterwards",
-                                                        zone)
-                                                .at("zone")));
+                .ifPresent(zone ->
+                        problems.put(
+                                SetupCheck.ZONE,
+                                Text.of(
+                                                "REPLACEMENT_ZONE",
+                                                "The replaced node is in zone {0}: use that"
+                                                        + " zone, and change it afterwards",
+                                                zone)
+                                        .at("zone")));
         if (token.replacedName().isEmpty() && token.names().contains(desired.name())) {
             problems.put(
                     SetupCheck.NAME,
@@ -125,7 +122,7 @@ final class ChoiceRules {
 
     private static boolean accepts(ValueType type, String text) {
         try {
-            Object unused = type.parse(text);
+            Object _ = type.parse(text);
             return true;
         } catch (IllegalArgumentException e) {
             return false;

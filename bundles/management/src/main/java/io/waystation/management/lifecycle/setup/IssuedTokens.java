@@ -63,12 +63,11 @@ public record IssuedTokens(KeyValueCache store, NodeTransport transport) {
 
     /** Edits the valid tokens by compare-and-set, and drops the others. */
     void change(Consumer<List<Entry>> edit) {
-        store.change(
-                values -> {
-                    List<Entry> entries = new ArrayList<>(valid(values));
-                    edit.accept(entries);
-                    return STORED.changes(new Entries(clusterId(), entries));
-                });
+        store.change(values -> {
+            List<Entry> entries = new ArrayList<>(valid(values));
+            edit.accept(entries);
+            return STORED.changes(new Entries(clusterId(), entries));
+        });
     }
 
     String clusterId() {

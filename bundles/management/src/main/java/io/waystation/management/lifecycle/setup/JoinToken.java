@@ -147,7 +147,7 @@ record JoinToken(
                             Base64.getUrlDecoder().decode(text.replaceAll("[\\s\\h]", "")),
                             JoinToken.class);
             if (token != null && token.isComplete()) {
-                Object unused = new ValueType.Nodes().parse(String.join(",", token.nodes));
+                Object _ = new ValueType.Nodes().parse(String.join(",", token.nodes));
                 return token;
             }
         } catch (IOException | IllegalArgumentException e) {

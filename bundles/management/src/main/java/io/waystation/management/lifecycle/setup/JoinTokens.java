@@ -118,16 +118,15 @@ public final class JoinTokens {
                 new IssuedTokens.Entry(
                         new Summary(id, context.user(), nowMs, expiresMs, ""), SecretFile.random());
         Ticket ticket = new Ticket(id, entry.key(issued.secret()), issued.clusterId(), endpoints());
-        issued.change(
-                entries -> {
-                    if (entries.size() >= TOKENS_MAX) {
-                        throw Reason.CONFLICT.because(
-                                "JOIN_TOKEN_LIMIT",
-                                "There are already {0} valid join tokens: revoke one",
-                                TOKENS_MAX);
-                    }
-                    entries.add(entry);
-                });
+        issued.change(entries -> {
+            if (entries.size() >= TOKENS_MAX) {
+                throw Reason.CONFLICT.because(
+                        "JOIN_TOKEN_LIMIT",
+                        "There are already {0} valid join tokens: revoke one",
+                        TOKENS_MAX);
+            }
+            entries.add(entry);
+        });
         return new NewJoinToken(id, expiresMs, token.with(ticket).text());
     }
 
@@ -149,11 +148,10 @@ public final class JoinTokens {
                 REVOKE_JOIN_TOKEN,
                 new Change(id, "", "revoked"),
                 () ->
-                        issued.change(
-                                entries -> {
-                                    requireToken(entries, id);
-                                    entries.removeIf(each -> each.hasId(id));
-                                }));
+                        issued.change(entries -> {
+                            requireToken(entries, id);
+                            entries.removeIf(each -> each.hasId(id));
+                        }));
     }
 
     static void requireToken(List<IssuedTokens.Entry> entries, String id) {

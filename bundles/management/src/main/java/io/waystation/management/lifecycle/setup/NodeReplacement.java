@@ -67,10 +67,8 @@ public final class NodeReplacement {
                             List<Step> steps = plan(name).checked().steps();
                             NodeInfo node = TopologyAccess.node(access.state(), name);
                             JoinToken token =
-                                    setup.joinToken(
-                                                    voter ->
-                                                            access.calls()
-                                                                    .isReachable(voter.value()))
+                                    setup.joinToken(voter ->
+                                                    access.calls().isReachable(voter.value()))
                                             .replacing(node, transport.generation(node.id()) + 1);
                             return new ReplacementToken(
                                     tokens.issue(

@@ -163,11 +163,8 @@ public final class NodeSetup {
                     }
                     Map<String, String> changes = new TreeMap<>(changes(desired));
                     ticket(desired)
-                            .ifPresent(
-                                    ticket ->
-                                            changes.put(
-                                                    NodePlan.SECRET,
-                                                    ticket.redeem(desired.name())));
+                            .ifPresent(ticket ->
+                                    changes.put(NodePlan.SECRET, ticket.redeem(desired.name())));
                     Map<String, String> after = settings.change(changes);
                     if (desired.joins()) {
                         FormerStandaloneGroup.markPending(

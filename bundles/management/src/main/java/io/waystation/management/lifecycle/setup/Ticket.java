@@ -81,7 +81,7 @@ record Ticket(String id, String key, String cluster, List<String> endpoints) {
 
     /** Throws what {@link #redeem} would, without obtaining the secret. */
     void verify() {
-        String unused = redeem("");
+        String _ = redeem("");
     }
 
     /**

@@ -57,10 +57,8 @@ public final class TokenAdmission {
         String secret = issued.secret();
         Optional<IssuedTokens.Entry> entry =
                 issued.valid().stream()
-                        .filter(
-                                each ->
-                                        each.hasId(request.id())
-                                                && request.isSignedWith(each.key(secret)))
+                        .filter(each ->
+                                each.hasId(request.id()) && request.isSignedWith(each.key(secret)))
                         .findFirst();
         if (entry.isEmpty()) {
             return new Ticket.Response(true, null, "");
@@ -75,11 +73,10 @@ public final class TokenAdmission {
     }
 
     private void recordUse(String id, NodeId node) {
-        issued.change(
-                entries -> {
-                    JoinTokens.requireToken(entries, id);
-                    entries.replaceAll(each -> each.hasId(id) ? each.usedBy(node.value()) : each);
-                });
+        issued.change(entries -> {
+            JoinTokens.requireToken(entries, id);
+            entries.replaceAll(each -> each.hasId(id) ? each.usedBy(node.value()) : each);
+        });
         LOG.info("Node {} has obtained the cluster secret with join token {}", node, id);
     }
 }

@@ -85,7 +85,7 @@ public final class ClusterSpread {
             plan.placement().pin(cluster.admin());
         }
         for (String group : plan.newGroups()) {
-            TopologyPlan unused = plan.creation(group).submit(access);
+            TopologyPlan _ = plan.creation(group).submit(access);
         }
         plan.newGroups().forEach(access::awaitCreated);
         TopologyAccess.await(

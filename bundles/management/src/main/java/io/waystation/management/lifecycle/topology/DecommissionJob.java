@@ -51,11 +51,10 @@ record DecommissionJob(ClusterTopology topology, Controller controller) implemen
     @Override
     public Optional<Status> observe(Operation operation, String input, KeyValues shared) {
         return Optional.of(Status.DONE)
-                .filter(
-                        _ ->
-                                topology.current()
-                                        .removedNodes()
-                                        .contains(new NodeId(operation.subject())));
+                .filter(_ ->
+                        topology.current()
+                                .removedNodes()
+                                .contains(new NodeId(operation.subject())));
     }
 
     @Override

@@ -147,10 +147,8 @@ final class DecommissionPlanner {
 
     private List<NodeId> staying(Collection<NodeId> nodes) {
         return nodes.stream()
-                .filter(
-                        other ->
-                                !other.equals(node)
-                                        && !state.topology().leavingNodes().contains(other))
+                .filter(other ->
+                        !other.equals(node) && !state.topology().leavingNodes().contains(other))
                 .toList();
     }
 }

@@ -71,11 +71,10 @@ record DeletionJob(ClusterTopology topology, Function<Operation, GroupLifecycle>
     @Override
     public Optional<Status> observe(Operation operation, String input, KeyValues shared) {
         return Optional.of(Status.DONE)
-                .filter(
-                        _ ->
-                                topology.current()
-                                        .deletedGroups()
-                                        .contains(new GroupName(operation.subject())));
+                .filter(_ ->
+                        topology.current()
+                                .deletedGroups()
+                                .contains(new GroupName(operation.subject())));
     }
 
     @Override

@@ -116,7 +116,7 @@ public final class GroupLifecycle {
                         CREATE_BROKER_GROUP,
                         () -> placement().create(name, List.of(), strategy, 0));
         TopologyPlan unusedPlan = change.plan().checked();
-        TopologyPlan unused =
+        TopologyPlan _ =
                 context.apply(
                         CREATE_BROKER_GROUP,
                         new Change(name, "", "strategy=" + strategy + ", to follow the other site"),

@@ -195,12 +195,9 @@ record GroupPlacement(TopologyAccess access, ControllerState state) {
     private List<Step> listeners(GroupDefinition group) {
         return group.members().stream()
                 .map(this::info)
-                .map(
-                        node ->
-                                Kind.LISTEN.with(
-                                        node.id(),
-                                        node.zone(),
-                                        node.brokerPort(group.portOffset())))
+                .map(node ->
+                        Kind.LISTEN.with(
+                                node.id(), node.zone(), node.brokerPort(group.portOffset())))
                 .toList();
     }
 
@@ -213,14 +210,9 @@ record GroupPlacement(TopologyAccess access, ControllerState state) {
                 access.calls()
                         .call(node.value(), NodeAgent.PROBE, probe)
                         .problems()
-                        .forEach(
-                                problem ->
-                                        obstacles.add(
-                                                Text.of(
-                                                        "ON_NODE",
-                                                        "On node {0}, {1}",
-                                                        node,
-                                                        problem)));
+                        .forEach(problem ->
+                                obstacles.add(
+                                        Text.of("ON_NODE", "On node {0}, {1}", node, problem)));
             }
         }
         return obstacles;

@@ -39,7 +39,7 @@ public record InstalledStrategy(String name, List<String> nodes, int membersMax)
                 .flatMap(List::stream)
                 .forEach(each -> byName.merge(each.name(), each, InstalledStrategy::merge));
         return byName.values().stream()
-                .sorted(Comparator.comparing(InstalledStrategy::rank))
+                .sorted(Comparator.comparingInt(InstalledStrategy::rank))
                 .toList();
     }
 
@@ -72,10 +72,8 @@ public record InstalledStrategy(String name, List<String> nodes, int membersMax)
         }
         return offers.stream()
                 .filter(StrategyOffer::isUsable)
-                .map(
-                        offer ->
-                                new InstalledStrategy(
-                                        offer.name(), List.of(node), offer.membersMax()))
+                .map(offer ->
+                        new InstalledStrategy(offer.name(), List.of(node), offer.membersMax()))
                 .toList();
     }
 

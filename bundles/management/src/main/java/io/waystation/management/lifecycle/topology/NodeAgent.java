@@ -61,7 +61,7 @@ public final class NodeAgent {
 
     private Profile configure(Profile profile) {
         try {
-            Map<String, String> unused =
+            Map<String, String> _ =
                     settings.change(
                             Map.of(
                                     "node.zone",

@@ -138,8 +138,7 @@ public final class NodeLifecycle {
                 () -> {
                     NodeAgent.Profile profile = profile(name, zone, roles);
                     TopologyPlan plan = planChange(name, profile).checked();
-                    NodeAgent.Profile unused =
-                            access.calls().call(name, NodeAgent.CONFIGURE, profile);
+                    NodeAgent.Profile _ = access.calls().call(name, NodeAgent.CONFIGURE, profile);
                     nodes.restart(name);
                     return plan;
                 });
@@ -168,10 +167,8 @@ public final class NodeLifecycle {
     private TopologyPlan heldSettings(String name, NodeCall<String, HeldSettings.Held> call) {
         return new TopologyPlan(
                 access.calls().call(known(name).value(), call, "").values().entrySet().stream()
-                        .map(
-                                held ->
-                                        Kind.RELEASE_SETTING.with(
-                                                name, held.getKey(), held.getValue()))
+                        .map(held ->
+                                Kind.RELEASE_SETTING.with(name, held.getKey(), held.getValue()))
                         .toList(),
                 List.of());
     }

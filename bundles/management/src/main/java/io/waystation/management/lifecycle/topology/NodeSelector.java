@@ -31,22 +31,15 @@ record NodeSelector(ControllerState state, Predicate<NodeId> isReachable) {
                 .filter(isEligible)
                 .filter(node -> !chosen.contains(node.id()) && isAvailable(node.id()))
                 .min(
-                        Comparator.comparing(
-                                        (NodeInfo node) ->
-                                                Collections.frequency(zones, node.zone()))
-                                .thenComparing(
-                                        node ->
-                                                count(
-                                                        group ->
-                                                                group.desiredMembers()
-                                                                        .contains(node.id())))
-                                .thenComparing(
-                                        node ->
-                                                count(
-                                                        group ->
-                                                                group.desiredMembers()
-                                                                        .getFirst()
-                                                                        .equals(node.id())))
+                        Comparator.comparingInt((NodeInfo node) ->
+                                        Collections.frequency(zones, node.zone()))
+                                .thenComparingLong(node ->
+                                        count(group -> group.desiredMembers().contains(node.id())))
+                                .thenComparingLong(node ->
+                                        count(group ->
+                                                group.desiredMembers()
+                                                        .getFirst()
+                                                        .equals(node.id())))
                                 .thenComparing(NodeInfo::id))
                 .map(NodeInfo::id);
     }

@@ -80,7 +80,7 @@ final class SpreadPlan {
             List<String> members =
                     model.members().stream()
                             .sorted(
-                                    Comparator.comparing(
+                                    Comparator.comparingInt(
                                             node -> Collections.frequency(masters, node)))
                             .toList();
             String name = unusedName();
@@ -93,10 +93,9 @@ final class SpreadPlan {
     private String unusedName() {
         return IntStream.iterate(existing.size() + 1, number -> number + 1)
                 .mapToObj(number -> new GroupName("g" + number))
-                .filter(
-                        name ->
-                                state.group(name) == null
-                                        && !state.topology().deletedGroups().contains(name))
+                .filter(name ->
+                        state.group(name) == null
+                                && !state.topology().deletedGroups().contains(name))
                 .map(GroupName::value)
                 .filter(name -> !created.containsKey(name))
                 .findFirst()
@@ -166,11 +165,10 @@ final class SpreadPlan {
     TopologyPlan describe(Set<String> topics, boolean isBalanced) {
         List<Step> steps = new ArrayList<>();
         Set<Text> obstacles = new TreeSet<>(Comparator.comparing(Text::toString));
-        created.forEach(
-                (group, members) -> {
-                    steps.add(Kind.COPY_GROUP.with(group, String.join("+", members), model.name()));
-                    obstacles.addAll(creation(group).plan().obstacles());
-                });
+        created.forEach((group, members) -> {
+            steps.add(Kind.COPY_GROUP.with(group, String.join("+", members), model.name()));
+            obstacles.addAll(creation(group).plan().obstacles());
+        });
         for (String topic : new TreeSet<>(topics)) {
             if (placement.groupsOf(topic).isEmpty()) {
                 throw Rejection.NO_TOPIC.exception(topic);

@@ -63,9 +63,8 @@ record TopicPlacement(Map<String, Map<String, TopicConfig>> topics, Set<String> 
     void pin(Admin admin) {
         Map<String, GroupTopics> masters = new TreeMap<>();
         for (Map<String, TopicConfig> topic : topics.values()) {
-            topic.forEach(
-                    (group, settings) ->
-                            masters.computeIfAbsent(group, admin::topicsOf).put(settings));
+            topic.forEach((group, settings) ->
+                    masters.computeIfAbsent(group, admin::topicsOf).put(settings));
         }
     }
 

@@ -41,13 +41,12 @@ public record TopologyAccess(
         ControllerView view =
                 controller
                         .view()
-                        .orElseThrow(
-                                () ->
-                                        Reason.INVALID.because(
-                                                "STANDALONE_TOPOLOGY",
-                                                "This node is standalone. Create or join a cluster"
-                                                    + " first, with the setup wizard or 'waystation"
-                                                    + " setup'"));
+                        .orElseThrow(() ->
+                                Reason.INVALID.because(
+                                        "STANDALONE_TOPOLOGY",
+                                        "This node is standalone. Create or join a cluster"
+                                                + " first, with the setup wizard or 'waystation"
+                                                + " setup'"));
         if (view.state().topology().isEmpty()) {
             throw Reason.INVALID.because(
                     "NO_TOPOLOGY",
@@ -94,7 +93,7 @@ public record TopologyAccess(
         }
         try (Claim claim = runner.claim(type, subject, context.user(), "")) {
             submit(change);
-            Operation unused = claim.proceed();
+            Operation _ = claim.proceed();
         }
     }
 
@@ -115,11 +114,10 @@ public record TopologyAccess(
         return reading.replicas().getOrDefault(name, List.of()).stream()
                         .anyMatch(replica -> replica.state() == Replica.State.MASTER)
                 && reading.groups().stream()
-                        .anyMatch(
-                                group ->
-                                        group.name().equals(name)
-                                                && group.inSync().size()
-                                                        >= Math.min(2, group.members().size()));
+                        .anyMatch(group ->
+                                group.name().equals(name)
+                                        && group.inSync().size()
+                                                >= Math.min(2, group.members().size()));
     }
 
     static GroupDefinition group(ControllerState state, String name) {
@@ -133,13 +131,12 @@ public record TopologyAccess(
         return state.topology().nodes().values().stream()
                 .filter(node -> node.id().value().equals(name))
                 .findFirst()
-                .orElseThrow(
-                        () ->
-                                Reason.NOT_FOUND.because(
-                                        "NODE_NOT_REGISTERED",
-                                        "There is no node {0}; the registered nodes are {1}",
-                                        name,
-                                        state.topology().nodes().keySet()));
+                .orElseThrow(() ->
+                        Reason.NOT_FOUND.because(
+                                "NODE_NOT_REGISTERED",
+                                "There is no node {0}; the registered nodes are {1}",
+                                name,
+                                state.topology().nodes().keySet()));
     }
 
     /**

@@ -87,21 +87,14 @@ public record RollingPlan(
         List<ResilienceCheck> checks = checks(layout, nodes);
         List<String> interrupting =
                 pending.stream()
-                        .filter(
-                                node ->
-                                        !checks.stream()
-                                                .allMatch(each -> each.isAvailableWithout(node)))
+                        .filter(node ->
+                                !checks.stream().allMatch(each -> each.isAvailableWithout(node)))
                         .toList();
         List<String> groups =
                 interrupting.stream()
-                        .flatMap(
-                                node ->
-                                        checks.stream()
-                                                .flatMap(
-                                                        each ->
-                                                                each
-                                                                        .groupsAffectedBy(node)
-                                                                        .stream()))
+                        .flatMap(node ->
+                                checks.stream()
+                                        .flatMap(each -> each.groupsAffectedBy(node).stream()))
                         .distinct()
                         .sorted()
                         .toList();
@@ -230,7 +223,7 @@ public record RollingPlan(
                 .map(NodeRelease::progress)
                 .max(
                         Comparator.comparing((Progress each) -> each.phase() == Phase.RUNNING)
-                                .thenComparing(Progress::timeMs))
+                                .thenComparingLong(Progress::timeMs))
                 .orElse(Progress.NONE);
     }
 

@@ -187,9 +187,8 @@ public final class BulkResend {
         copies.stream()
                 .map(Message::topic)
                 .distinct()
-                .forEach(
-                        topic ->
-                                context.on(Resource.topic(topic)).require(Messages.RESEND_MESSAGE));
+                .forEach(topic ->
+                        context.on(Resource.topic(topic)).require(Messages.RESEND_MESSAGE));
         CompletableFuture.allOf(
                         copies.stream()
                                 .map(producer::sendAsync)

@@ -62,10 +62,9 @@ record DeadLetterMarks(Cluster cluster, String group) {
     List<QueueRange> pendingIn(List<QueueRange> ranges) {
         Map<MessageQueue, List<QueueRange>> byQueue = new HashMap<>();
         return ranges.stream()
-                .flatMap(
-                        range ->
-                                byQueue.computeIfAbsent(range.queue(), this::pending).stream()
-                                        .map(range::intersection))
+                .flatMap(range ->
+                        byQueue.computeIfAbsent(range.queue(), this::pending).stream()
+                                .map(range::intersection))
                 .filter(range -> !range.isEmpty())
                 .toList();
     }

@@ -100,15 +100,13 @@ public record DeadLetterSelection(
                 .map(queue -> new QueueRange(queue, offset, offset + 1))
                 .filter(letter -> marks.count(List.of(letter)) == 1)
                 .findFirst()
-                .orElseThrow(
-                        () -> {
-                            GroupCalls groups = marks.cluster().brokerGroups();
-                            if (groups.routes().containsKey(parts.group(1))) {
-                                groups.await(List.of(parts.group(1)), GroupTopics::responding)
-                                        .complete();
-                            }
-                            return missing(position);
-                        });
+                .orElseThrow(() -> {
+                    GroupCalls groups = marks.cluster().brokerGroups();
+                    if (groups.routes().containsKey(parts.group(1))) {
+                        groups.await(List.of(parts.group(1)), GroupTopics::responding).complete();
+                    }
+                    return missing(position);
+                });
     }
 
     private static QueueRange newest(Cluster cluster, List<MessageQueue> queues, String id) {
@@ -119,11 +117,10 @@ public record DeadLetterSelection(
                         Comparator.comparingLong(ReceivedMessage::storedAtMs)
                                 .thenComparingLong(ReceivedMessage::offset))
                 .map(letter -> new QueueRange(letter.queue(), letter.offset(), letter.offset() + 1))
-                .orElseThrow(
-                        () -> {
-                            cluster.brokerGroups().confirmAbsent(id);
-                            return missing(id);
-                        });
+                .orElseThrow(() -> {
+                    cluster.brokerGroups().confirmAbsent(id);
+                    return missing(id);
+                });
     }
 
     private static ManagementException missing(String letter) {

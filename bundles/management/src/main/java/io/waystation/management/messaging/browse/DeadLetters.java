@@ -62,12 +62,8 @@ public final class DeadLetters {
                 Omissions.track(() -> cluster.brokerGroups().query(DeadLetters::count));
         Map<String, GroupCount> counts = new TreeMap<>();
         for (Map<String, String> table : tables.value().values()) {
-            table.forEach(
-                    (group, text) ->
-                            counts.merge(
-                                    group,
-                                    parse(group, text, tables.isComplete()),
-                                    DeadLetters::sum));
+            table.forEach((group, text) ->
+                    counts.merge(group, parse(group, text, tables.isComplete()), DeadLetters::sum));
         }
         return counts.values().stream().filter(count -> count.total() > 0).toList();
     }

@@ -90,15 +90,13 @@ public final class MessageBrowser {
                                 !exists(topic)
                                         ? List.of()
                                         : cluster.admin().topicStats(topic).entrySet().stream()
-                                                .map(
-                                                        queue ->
-                                                                state(
-                                                                        queue.getKey(),
-                                                                        queue.getValue()))
+                                                .map(queue ->
+                                                        state(queue.getKey(), queue.getValue()))
                                                 .sorted(
                                                         Comparator.comparing(
                                                                         QueueState::brokerGroup)
-                                                                .thenComparing(QueueState::queue))
+                                                                .thenComparingInt(
+                                                                        QueueState::queue))
                                                 .toList());
     }
 
@@ -134,14 +132,10 @@ public final class MessageBrowser {
         Map<MessageQueue, TopicOffset> stats = cluster.admin().topicStats(query.topic());
         List<MessageQueue> queues =
                 puller().queues(query.topic()).stream()
-                        .filter(
-                                queue ->
-                                        query.queue().isEmpty()
-                                                || query.queue()
-                                                        .equals(
-                                                                queue.brokerName()
-                                                                        + "/"
-                                                                        + queue.queueId()))
+                        .filter(queue ->
+                                query.queue().isEmpty()
+                                        || query.queue()
+                                                .equals(queue.brokerName() + "/" + queue.queueId()))
                         .toList();
         if (queues.isEmpty()) {
             throw new ManagementException(
@@ -279,10 +273,8 @@ public final class MessageBrowser {
                         Messages.SEE_MESSAGES,
                         () ->
                                 messages.stream()
-                                        .map(
-                                                message ->
-                                                        MessageSummary.of(
-                                                                message, isResent.test(message)))
+                                        .map(message ->
+                                                MessageSummary.of(message, isResent.test(message)))
                                         .sorted(
                                                 Comparator.comparingLong(MessageSummary::storedAtMs)
                                                         .reversed())

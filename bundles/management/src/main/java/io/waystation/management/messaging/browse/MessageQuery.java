@@ -49,11 +49,8 @@ public record MessageQuery(
                 && message.hasReadableBody()
                 && hasText(
                         message.text()
-                                .orElseGet(
-                                        () ->
-                                                new String(
-                                                        message.bodyBytes(),
-                                                        StandardCharsets.UTF_8)));
+                                .orElseGet(() ->
+                                        new String(message.bodyBytes(), StandardCharsets.UTF_8)));
     }
 
     /** Returns whether the message may hold the text in a body that cannot be read. */

@@ -125,26 +125,27 @@ final class RedeliveryRun {
             String[] words = count.getKey().split(" ", 2);
             Redelivery.Route route = Redelivery.Route.valueOf(words[0]);
             outcomes.add(new Redelivery.Outcome(words[1], route, count.getValue()));
-            if (route == Redelivery.Route.PULL_CONSUMERS) {
-                obstacle =
-                        Text.of(
-                                "REDELIVERY_PULL_CONSUMERS",
-                                "The group's members are pull consumers that do not read its retry"
-                                    + " topic. Subscribe them to {0}, or resend the dead letters",
-                                Names.retryTopic(group));
-            } else if (route == Redelivery.Route.UNKNOWN) {
-                obstacle =
-                        Text.of(
-                                "REDELIVERY_MODE_UNKNOWN",
-                                "The brokers do not know how the group consumes. Start one of its"
-                                        + " consumers first");
-            } else if (route == Redelivery.Route.BROADCASTING) {
-                obstacle =
-                        Text.of(
-                                "REDELIVERY_BROADCASTING",
-                                "The group's members are broadcasting consumers, which have no"
-                                        + " retry topic. Resend the dead letters instead");
-            }
+            obstacle =
+                    switch (route) {
+                        case PULL_CONSUMERS ->
+                                Text.of(
+                                        "REDELIVERY_PULL_CONSUMERS",
+                                        "The group's members are pull consumers that do not read"
+                                            + " its retry topic. Subscribe them to {0}, or resend"
+                                            + " the dead letters",
+                                        Names.retryTopic(group));
+                        case UNKNOWN ->
+                                Text.of(
+                                        "REDELIVERY_MODE_UNKNOWN",
+                                        "The brokers do not know how the group consumes. Start one"
+                                                + " of its consumers first");
+                        case BROADCASTING ->
+                                Text.of(
+                                        "REDELIVERY_BROADCASTING",
+                                        "The group's members are broadcasting consumers, which have"
+                                            + " no retry topic. Resend the dead letters instead");
+                        default -> obstacle;
+                    };
         }
         return new Redelivery(selected, repeated, outcomes, obstacle);
     }

@@ -163,13 +163,12 @@ public final class Definitions {
         Map<String, Supplier<Section>> sections = sections();
         file.allowOnly(Stream.concat(Stream.of(VERSION), sections.keySet().stream()).toList());
         List<Planned> plan = new ArrayList<>();
-        sections.forEach(
-                (key, section) -> {
-                    List<Fields> entries = file.list(key);
-                    if (!entries.isEmpty()) {
-                        plan.addAll(plan(key, file.at(key, section), entries));
-                    }
-                });
+        sections.forEach((key, section) -> {
+            List<Fields> entries = file.list(key);
+            if (!entries.isEmpty()) {
+                plan.addAll(plan(key, file.at(key, section), entries));
+            }
+        });
         return plan;
     }
 
@@ -209,7 +208,7 @@ public final class Definitions {
         }
         if (plan.stream().anyMatch(each -> each.change().section().startsWith("jms"))) {
             // Until the first use of JMS is in the routes, an export would omit these objects.
-            boolean unused =
+            boolean _ =
                     Polling.until(this::isJmsInUse, Boolean::booleanValue, JmsCalls.ROUTE_WAIT_NS);
         }
     }

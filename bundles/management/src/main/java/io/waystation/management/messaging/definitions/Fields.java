@@ -142,7 +142,7 @@ final class Fields {
 
     /** Runs a feature's own validation, and reports its error at the line of a field. */
     void check(String key, Runnable validation) {
-        String unused =
+        String _ =
                 at(
                         key,
                         () -> {

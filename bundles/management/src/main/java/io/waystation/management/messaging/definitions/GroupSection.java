@@ -86,11 +86,10 @@ final class GroupSection implements Section {
     private Stream<DeliverySettings> inEachBrokerGroup(String name) {
         return stored.stream()
                 .map(table -> table.get(name))
-                .map(
-                        own ->
-                                own == null
-                                        ? DeliverySettings.DEFAULT
-                                        : DeliverySettings.of(ConsumerGroup.of(own)));
+                .map(own ->
+                        own == null
+                                ? DeliverySettings.DEFAULT
+                                : DeliverySettings.of(ConsumerGroup.of(own)));
     }
 
     private static DeliverySettings read(Fields entry, DeliverySettings base) {

@@ -105,21 +105,18 @@ final class PolicySection implements Section {
                                 JmsSetting.SLOW_SUBSCRIBER,
                                 JmsSetting.SLOW_DURABLE_SUBSCRIBER,
                                 JmsSetting.SUBSCRIPTION_EXPIRY_MS)
-                        .anyMatch(
-                                each ->
-                                        settings.containsKey(each.key())
-                                                && !each.defaultValue()
-                                                        .toString()
-                                                        .equals(settings.get(each.key())));
+                        .anyMatch(each ->
+                                settings.containsKey(each.key())
+                                        && !each.defaultValue()
+                                                .toString()
+                                                .equals(settings.get(each.key())));
         return isLossy ? "Slow or offline subscribers lose messages under this policy" : "";
     }
 
     private boolean reliesOnExpiryQueue(JmsDestination destination) {
         return destination.depth() > 0
                 && jms.settings(destination.kind(), destination.name()).stream()
-                        .anyMatch(
-                                each ->
-                                        each.setting().equals(EXPIRY_QUEUE)
-                                                && !each.value().isEmpty());
+                        .anyMatch(each ->
+                                each.setting().equals(EXPIRY_QUEUE) && !each.value().isEmpty());
     }
 }

@@ -54,13 +54,10 @@ final class QuotaSection implements Section {
                 Stream.of(Quota.Kind.values())
                         .filter(each -> each.name().equalsIgnoreCase(entry.text("kind")))
                         .findFirst()
-                        .orElseThrow(
-                                () ->
-                                        entry.error(
-                                                "kind",
-                                                Text.of(
-                                                        "QUOTA_KIND",
-                                                        "kind must be SEND or CONSUME")));
+                        .orElseThrow(() ->
+                                entry.error(
+                                        "kind",
+                                        Text.of("QUOTA_KIND", "kind must be SEND or CONSUME")));
         String name = entry.text(NAME);
         String topic = entry.text("topic");
         Quota seen = existing.get(Quota.key(kind, name, topic));

@@ -50,13 +50,12 @@ final class TopicPolicySection implements Section {
     public Stream<Map<String, Object>> export() {
         return existing.values().stream()
                 .filter(policy -> !defaults.contains(policy.pattern()))
-                .map(
-                        policy -> {
-                            Map<String, Object> entry =
-                                    new LinkedHashMap<>(Map.of(PATTERN, policy.pattern()));
-                            entry.putAll(policy.fields());
-                            return entry;
-                        });
+                .map(policy -> {
+                    Map<String, Object> entry =
+                            new LinkedHashMap<>(Map.of(PATTERN, policy.pattern()));
+                    entry.putAll(policy.fields());
+                    return entry;
+                });
     }
 
     @Override
@@ -112,12 +111,11 @@ final class TopicPolicySection implements Section {
     /** Returns the most specific changed policy of a topic that would lose messages. */
     private TopicPolicy culprit(RetentionEffect effect) {
         return changes.keySet().stream()
-                .filter(
-                        policy ->
-                                effect.deletedIn().isEmpty()
-                                        ? policy.consumedAgeMs() != null
-                                        : PolicyEdits.covers(
-                                                policy.pattern(), effect.deletedIn().getFirst()))
+                .filter(policy ->
+                        effect.deletedIn().isEmpty()
+                                ? policy.consumedAgeMs() != null
+                                : PolicyEdits.covers(
+                                        policy.pattern(), effect.deletedIn().getFirst()))
                 .min(Comparator.comparing(TopicPolicy::pattern, TopicPolicy.PRECEDENCE))
                 .orElse(changes.firstEntry().getKey());
     }

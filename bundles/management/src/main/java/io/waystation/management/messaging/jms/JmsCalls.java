@@ -103,8 +103,7 @@ public record JmsCalls(Cluster cluster) {
                 throw e;
             }
             // The command was not sent, so it cannot run twice.
-            String unused =
-                    Polling.until(() -> cluster.admin().jmsMaster(), _ -> true, ROUTE_WAIT_NS);
+            String _ = Polling.until(() -> cluster.admin().jmsMaster(), _ -> true, ROUTE_WAIT_NS);
             return cluster.admin().jms(command, request);
         }
     }
@@ -115,11 +114,10 @@ public record JmsCalls(Cluster cluster) {
     private static Text withoutResponseCode(WaystationException e) {
         String code = " [" + ResponseCode.describe(e.responseCode()) + "]";
         return ClientErrors.text(e)
-                .map(
-                        part ->
-                                part.endsWith(code)
-                                        ? part.substring(0, part.length() - code.length())
-                                        : part);
+                .map(part ->
+                        part.endsWith(code)
+                                ? part.substring(0, part.length() - code.length())
+                                : part);
     }
 
     static JmsFields request(DestinationKind kind, String name) {

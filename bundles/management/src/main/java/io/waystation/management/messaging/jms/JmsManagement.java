@@ -100,12 +100,11 @@ public final class JmsManagement {
                     Map<JmsAddress, JmsFigures> figures = broker.measure(only);
                     JmsSample sample = samples.latest();
                     return items.stream()
-                            .map(
-                                    item ->
-                                            JmsDestination.of(
-                                                    item,
-                                                    figures.get(item.get(JmsField.DESTINATION)),
-                                                    sample))
+                            .map(item ->
+                                    JmsDestination.of(
+                                            item,
+                                            figures.get(item.get(JmsField.DESTINATION)),
+                                            sample))
                             .toList();
                 });
     }

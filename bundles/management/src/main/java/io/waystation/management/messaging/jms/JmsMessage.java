@@ -108,11 +108,10 @@ public record JmsMessage(
         Map<String, String> properties = new TreeMap<>();
         Map<String, String> types = new TreeMap<>();
         Map<String, @Nullable Object> typed = envelope.get(JmsField.PROPERTIES, Map.of());
-        typed.forEach(
-                (name, value) -> {
-                    properties.put(name, String.valueOf(value));
-                    types.put(name, value == null ? "null" : value.getClass().getSimpleName());
-                });
+        typed.forEach((name, value) -> {
+            properties.put(name, String.valueOf(value));
+            types.put(name, value == null ? "null" : value.getClass().getSimpleName());
+        });
         int bodyType = envelope.get(JmsField.BODY_TYPE, JmsBodyType.NONE);
         byte[] body = envelope.get(JmsField.BODY, new byte[0]);
         String destination = envelope.get(JmsField.DESTINATION).name();

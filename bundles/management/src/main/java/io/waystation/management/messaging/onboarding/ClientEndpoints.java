@@ -63,10 +63,9 @@ final class ClientEndpoints {
     private static List<String> served(String protocol, String nameServers, List<NodePort> ports) {
         List<String> suffixes =
                 ports.stream()
-                        .filter(
-                                port ->
-                                        port.protocol().equals(protocol)
-                                                && port.state() == NodePort.State.LISTENING)
+                        .filter(port ->
+                                port.protocol().equals(protocol)
+                                        && port.state() == NodePort.State.LISTENING)
                         .map(port -> port.address().substring(port.address().lastIndexOf(':')))
                         .toList();
         return Stream.of(nameServers.split(";", -1))

@@ -22,16 +22,12 @@ record ProgramTemplate(Application.Client client) {
         String lines =
                 OPTIONAL_LINE
                         .matcher(read())
-                        .replaceAll(
-                                line ->
-                                        Objects.requireNonNull(options.get(line.group(1)))
-                                                ? "$2"
-                                                : "");
+                        .replaceAll(line ->
+                                Objects.requireNonNull(options.get(line.group(1))) ? "$2" : "");
         return VALUE.matcher(lines)
-                .replaceAll(
-                        name ->
-                                Matcher.quoteReplacement(
-                                        Objects.requireNonNull(values.get(name.group(1)))));
+                .replaceAll(name ->
+                        Matcher.quoteReplacement(
+                                Objects.requireNonNull(values.get(name.group(1)))));
     }
 
     private String read() {

@@ -100,11 +100,10 @@ public final class Quarantines {
             // node's store.
             return new Overview(
                     entries.stream()
-                            .map(
-                                    entry ->
-                                            isLocal && entry.cause().equals(KeptTail.TRUNCATED)
-                                                    ? entry
-                                                    : entry.withId(entry.id() + AT_NODE + node))
+                            .map(entry ->
+                                    isLocal && entry.cause().equals(KeptTail.TRUNCATED)
+                                            ? entry
+                                            : entry.withId(entry.id() + AT_NODE + node))
                             .toList(),
                     List.of());
         } catch (ManagementException e) {

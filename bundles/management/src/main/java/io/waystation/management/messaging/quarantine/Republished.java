@@ -52,12 +52,11 @@ public record Republished(long next, List<Count> counts) {
     Republished and(Republished later) {
         Map<Count, Long> sums = new LinkedHashMap<>();
         Stream.concat(counts.stream(), later.counts.stream())
-                .forEach(
-                        count ->
-                                sums.merge(
-                                        new Count(count.topic(), count.result(), 0),
-                                        count.messages(),
-                                        Long::sum));
+                .forEach(count ->
+                        sums.merge(
+                                new Count(count.topic(), count.result(), 0),
+                                count.messages(),
+                                Long::sum));
         List<Count> all = new ArrayList<>();
         sums.forEach((kind, sum) -> all.add(new Count(kind.topic(), kind.result(), sum)));
         return new Republished(later.next, all);

@@ -86,11 +86,9 @@ final class Republishing extends QuarantineScan {
     /** Returns the counts by topic and result, in order of first occurrence. */
     List<Republished.Count> counts() {
         List<Republished.Count> all = new ArrayList<>();
-        counts.forEach(
-                (topic, results) ->
-                        results.forEach(
-                                (result, messages) ->
-                                        all.add(new Republished.Count(topic, result, messages))));
+        counts.forEach((topic, results) ->
+                results.forEach((result, messages) ->
+                        all.add(new Republished.Count(topic, result, messages))));
         return all;
     }
 

@@ -51,17 +51,15 @@ public record GroupRequests(Cluster cluster, GroupReader groups) {
             String action,
             Function<String, Map<String, String>> fields) {
         Map<String, Map<String, String>> responses = new TreeMap<>();
-        masters.forEach(
-                (group, address) -> {
-                    String progress =
-                            responses.isEmpty() || action.startsWith("preview")
-                                    ? ""
-                                    : ". It is done in "
-                                            + String.join(", ", responses.keySet())
-                                            + "; repeat it to finish";
-                    responses.put(
-                            group, send(group, address, action, fields.apply(group), progress));
-                });
+        masters.forEach((group, address) -> {
+            String progress =
+                    responses.isEmpty() || action.startsWith("preview")
+                            ? ""
+                            : ". It is done in "
+                                    + String.join(", ", responses.keySet())
+                                    + "; repeat it to finish";
+            responses.put(group, send(group, address, action, fields.apply(group), progress));
+        });
         return RetentionEffect.of(responses);
     }
 
@@ -109,11 +107,9 @@ public record GroupRequests(Cluster cluster, GroupReader groups) {
         LongSummaryStatistics hours =
                 masters().values().stream()
                         .map(address -> cluster.admin().controlRetention(address, "status", 0))
-                        .mapToLong(
-                                status ->
-                                        Long.parseLong(
-                                                status.getOrDefault(
-                                                        GroupOptions.RETENTION_HOURS, "0")))
+                        .mapToLong(status ->
+                                Long.parseLong(
+                                        status.getOrDefault(GroupOptions.RETENTION_HOURS, "0")))
                         .summaryStatistics();
         return hours.getMin() == 0 ? 0 : TimeUnit.HOURS.toMillis(hours.getMax());
     }

@@ -88,12 +88,11 @@ public record RetentionEffect(
             }
         }
         return topics.entrySet().stream()
-                .map(
-                        each ->
-                                new LimitChange(
-                                        List.copyOf(each.getValue()),
-                                        each.getKey().getFirst(),
-                                        each.getKey().getLast()))
+                .map(each ->
+                        new LimitChange(
+                                List.copyOf(each.getValue()),
+                                each.getKey().getFirst(),
+                                each.getKey().getLast()))
                 .toList();
     }
 

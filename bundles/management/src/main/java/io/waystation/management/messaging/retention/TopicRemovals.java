@@ -124,13 +124,12 @@ public final class TopicRemovals {
         }
         return Optional.ofNullable(rows.get("omitted"))
                 .filter(count -> !count.equals("0"))
-                .map(
-                        count ->
-                                Text.of(
-                                        "REMOVALS_OMITTED",
-                                        "Broker group {0} has {1} older rows, which are not listed",
-                                        group,
-                                        count));
+                .map(count ->
+                        Text.of(
+                                "REMOVALS_OMITTED",
+                                "Broker group {0} has {1} older rows, which are not listed",
+                                group,
+                                count));
     }
 
     private static Removal parse(String group, String row, boolean seesUsers) {

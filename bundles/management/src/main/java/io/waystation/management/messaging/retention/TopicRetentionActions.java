@@ -66,15 +66,11 @@ public final class TopicRetentionActions {
                     Map<String, Map<String, DataSetting>> byGroup = stored();
                     return latest(byGroup).entrySet().stream()
                             .filter(each -> !each.getValue().value().isEmpty())
-                            .map(
-                                    each ->
-                                            PolicyStatus.of(
-                                                    each.getKey(),
-                                                    each.getValue(),
-                                                    lacking(
-                                                            byGroup,
-                                                            each.getKey(),
-                                                            each.getValue())))
+                            .map(each ->
+                                    PolicyStatus.of(
+                                            each.getKey(),
+                                            each.getValue(),
+                                            lacking(byGroup, each.getKey(), each.getValue())))
                             .toList();
                 });
     }
@@ -212,7 +208,7 @@ public final class TopicRetentionActions {
      */
     public void putAll(List<TopicPolicy> policies) {
         PolicyEdits edits = edits();
-        RetentionEffect unused =
+        RetentionEffect _ =
                 context.apply(
                         PUT_TOPIC_POLICY,
                         new Change(
@@ -239,7 +235,7 @@ public final class TopicRetentionActions {
                     patterns(policies),
                     effect.describe());
         }
-        RetentionEffect unused = requests.send(masters, "set" + subject, _ -> fields);
+        RetentionEffect _ = requests.send(masters, "set" + subject, _ -> fields);
         return effect;
     }
 
@@ -247,10 +243,8 @@ public final class TopicRetentionActions {
     private Map<String, String> request(List<TopicPolicy> policies, PolicyEdits edits) {
         long version =
                 policies.stream()
-                        .mapToLong(
-                                each ->
-                                        edits.stored().getOrDefault(each.pattern(), UNSET).version()
-                                                + 1)
+                        .mapToLong(each ->
+                                edits.stored().getOrDefault(each.pattern(), UNSET).version() + 1)
                         .reduce(System.currentTimeMillis(), Math::max);
         Map<String, String> fields = new HashMap<>();
         fields.put("topic", patterns(policies));

@@ -22,29 +22,27 @@ public record TopicState(
         Map<String, TopicState> states = new HashMap<>();
         Map<String, Long> lags = new HashMap<>();
         for (Map<String, String> table : tables) {
-            table.forEach(
-                    (key, value) -> {
-                        if (key.contains(" ")) {
-                            lags.merge(key, Long.valueOf(value), Long::sum);
-                            return;
-                        }
-                        String[] row = value.split(" ", -1);
-                        states.merge(
-                                key,
-                                new TopicState(
-                                        Long.parseLong(row[0]),
-                                        0,
-                                        areAll && Boolean.parseBoolean(row[1]),
-                                        Boolean.parseBoolean(row[2]),
-                                        Long.parseLong(row[3])),
-                                TopicState::plus);
-                    });
+            table.forEach((key, value) -> {
+                if (key.contains(" ")) {
+                    lags.merge(key, Long.valueOf(value), Long::sum);
+                    return;
+                }
+                String[] row = value.split(" ", -1);
+                states.merge(
+                        key,
+                        new TopicState(
+                                Long.parseLong(row[0]),
+                                0,
+                                areAll && Boolean.parseBoolean(row[1]),
+                                Boolean.parseBoolean(row[2]),
+                                Long.parseLong(row[3])),
+                        TopicState::plus);
+            });
         }
-        lags.forEach(
-                (reader, lag) ->
-                        states.computeIfPresent(
-                                reader.split(" ", 2)[0],
-                                (_, state) -> state.plus(new TopicState(0, lag, true, false, 0))));
+        lags.forEach((reader, lag) ->
+                states.computeIfPresent(
+                        reader.split(" ", 2)[0],
+                        (_, state) -> state.plus(new TopicState(0, lag, true, false, 0))));
         return states;
     }
 

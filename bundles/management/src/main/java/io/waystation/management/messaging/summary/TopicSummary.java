@@ -96,10 +96,8 @@ public record TopicSummary(
     private static RefusedSends refusedSends(SortedMap<String, Map<String, String>> tables) {
         return tables.values().stream()
                 .map(table -> table.getOrDefault("refused", "0 0 ").split(" ", 3))
-                .map(
-                        row ->
-                                new RefusedSends(
-                                        Long.parseLong(row[0]), Long.parseLong(row[1]), row[2]))
+                .map(row ->
+                        new RefusedSends(Long.parseLong(row[0]), Long.parseLong(row[1]), row[2]))
                 .reduce(new RefusedSends(0, 0, ""), RefusedSends::plus);
     }
 
@@ -113,29 +111,23 @@ public record TopicSummary(
     private static List<Limit> limits(SortedMap<String, Map<String, String>> tables) {
         Map<Limit, List<String>> groups = new LinkedHashMap<>();
         for (String name : List.of("age", "size", "groupSize", "untilConsumed", "quota")) {
-            tables.forEach(
-                    (group, table) -> {
-                        String row = table.get("limit." + name);
-                        if (row != null) {
-                            String[] parts = row.split(" ", 2);
-                            Limit limit =
-                                    new Limit(
-                                            name,
-                                            parts[0],
-                                            parts.length < 2 ? "" : parts[1],
-                                            List.of());
-                            groups.computeIfAbsent(limit, _ -> new ArrayList<>()).add(group);
-                        }
-                    });
+            tables.forEach((group, table) -> {
+                String row = table.get("limit." + name);
+                if (row != null) {
+                    String[] parts = row.split(" ", 2);
+                    Limit limit =
+                            new Limit(name, parts[0], parts.length < 2 ? "" : parts[1], List.of());
+                    groups.computeIfAbsent(limit, _ -> new ArrayList<>()).add(group);
+                }
+            });
         }
         return groups.entrySet().stream()
-                .map(
-                        each ->
-                                new Limit(
-                                        each.getKey().name,
-                                        each.getKey().value,
-                                        each.getKey().policy,
-                                        each.getValue()))
+                .map(each ->
+                        new Limit(
+                                each.getKey().name,
+                                each.getKey().value,
+                                each.getKey().policy,
+                                each.getValue()))
                 .toList();
     }
 
@@ -145,12 +137,8 @@ public record TopicSummary(
                 .flatMap(table -> table.entrySet().stream())
                 .filter(row -> row.getKey().startsWith("sender."))
                 .map(row -> row.getValue().split(" ", 3))
-                .map(
-                        row ->
-                                new Sender(
-                                        row.length < 3 ? "" : row[2],
-                                        row[1],
-                                        Long.parseLong(row[0])))
+                .map(row ->
+                        new Sender(row.length < 3 ? "" : row[2], row[1], Long.parseLong(row[0])))
                 .sorted(Comparator.comparingLong(Sender::lastAtMs).reversed())
                 .filter(sender -> listed.add(List.of(sender.group, sender.address)))
                 .toList();

@@ -98,11 +98,10 @@ final class OutcomeRule {
         List<TraceEvent> later = events.subList(events.lastIndexOf(dead) + 1, events.size());
         boolean isRedelivered = !only(Kind.RETRY, later).isEmpty();
         return later.stream()
-                .dropWhile(
-                        each ->
-                                each.kind() == Kind.DELIVERY
-                                        && each.result() != Result.SUCCEEDED
-                                        && (!isRedelivered || each.attempt() > 1))
+                .dropWhile(each ->
+                        each.kind() == Kind.DELIVERY
+                                && each.result() != Result.SUCCEEDED
+                                && (!isRedelivered || each.attempt() > 1))
                 .toList();
     }
 

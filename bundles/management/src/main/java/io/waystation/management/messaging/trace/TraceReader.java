@@ -123,12 +123,11 @@ final class TraceReader {
     /** Reads a message's trace records, which clients send to any broker group. */
     private ClientReports reports(String id) {
         ClientReports reports = ClientReports.ofId(topic, id);
-        var unused =
-                masters.askAll(
-                        master -> {
-                            masters.scan(master, Names.TRACE_TOPIC, id, reports::add);
-                            return List.of();
-                        });
+        var _ =
+                masters.askAll(master -> {
+                    masters.scan(master, Names.TRACE_TOPIC, id, reports::add);
+                    return List.of();
+                });
         if (reports.hasUnreadable()) {
             masters.note(Gap.Kind.UNREADABLE.of(id));
         }

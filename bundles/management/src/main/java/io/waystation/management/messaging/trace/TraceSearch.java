@@ -104,11 +104,10 @@ final class TraceSearch {
         ClientReports reports = ClientReports.ofKey(topic, key);
         List<Candidate> found =
                 new ArrayList<>(
-                        masters.askAll(
-                                master -> {
-                                    readSends(master, key, reports);
-                                    return candidates(Masters.newest(master, topic, key), key);
-                                }));
+                        masters.askAll(master -> {
+                            readSends(master, key, reports);
+                            return candidates(Masters.newest(master, topic, key), key);
+                        }));
         for (TraceRecord send : reports.sends()) {
             // Only the send of a batch has several ids, and it has no keys.
             found.add(new Candidate(send.ids().getFirst(), send.timeMs(), null));

@@ -36,13 +36,11 @@ record BrokerDeletions(Cluster cluster) implements DeletionSource {
         cluster.brokerGroups().query(BrokerDeletions::parts).values().stream()
                 .flatMap(List::stream)
                 .sorted(byTime)
-                .forEach(
-                        part ->
-                                add(
-                                        part,
-                                        byName.computeIfAbsent(
-                                                part.kind() + " " + part.name(),
-                                                _ -> new ArrayList<>())));
+                .forEach(part ->
+                        add(
+                                part,
+                                byName.computeIfAbsent(
+                                        part.kind() + " " + part.name(), _ -> new ArrayList<>())));
         return byName.values().stream().flatMap(List::stream).sorted(byTime).toList();
     }
 

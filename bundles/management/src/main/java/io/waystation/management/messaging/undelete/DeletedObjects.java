@@ -92,12 +92,11 @@ public final class DeletedObjects {
         return newestFirst(kind)
                 .filter(each -> each.name().equals(name) && (id.isEmpty() || each.id().equals(id)))
                 .findFirst()
-                .orElseThrow(
-                        () ->
-                                Reason.NOT_FOUND.because(
-                                        "NO_DELETION",
-                                        "There is no such deletion of {0} that can be undone",
-                                        name));
+                .orElseThrow(() ->
+                        Reason.NOT_FOUND.because(
+                                "NO_DELETION",
+                                "There is no such deletion of {0} that can be undone",
+                                name));
     }
 
     private Optional<DeletedObject> remainderOf(DeletedObject deleted) {

@@ -155,11 +155,10 @@ public record Alarm(
         Stream<Resource> reader =
                 Stream.of(item())
                         .filter(name -> !name.isEmpty())
-                        .map(
-                                name ->
-                                        Names.isDlqTopic(name)
-                                                ? Resource.topic(name)
-                                                : Resource.group(name));
+                        .map(name ->
+                                Names.isDlqTopic(name)
+                                        ? Resource.topic(name)
+                                        : Resource.group(name));
         Stream<Resource> topics = topics().stream().map(Resource::topic);
         List<Resource> all = Stream.concat(reader, topics).distinct().toList();
         return all.isEmpty() ? List.of(Resource.CLUSTER) : all;

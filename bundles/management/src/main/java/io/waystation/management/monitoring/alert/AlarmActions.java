@@ -69,21 +69,19 @@ public final class AlarmActions {
 
     private void withdraw(String name) {
         boolean ownsAll = context.permitted(ACKNOWLEDGE_ALARM).test(Resource.CLUSTER);
-        store.change(
-                now ->
-                        ownsAll
-                                ? now.withAcknowledgements(
-                                        now.acknowledgements().stream()
-                                                .filter(each -> !each.name().equals(name)))
-                                : now.withoutAcknowledgementOf(Set.copyOf(own(name))));
+        store.change(now ->
+                ownsAll
+                        ? now.withAcknowledgements(
+                                now.acknowledgements().stream()
+                                        .filter(each -> !each.name().equals(name)))
+                        : now.withoutAcknowledgementOf(Set.copyOf(own(name))));
     }
 
     private void record(String name, List<Alarm.Cause> causes, String comment) {
-        store.change(
-                now ->
-                        now.with(
-                                new Acknowledgement(
-                                        name, causes, clock.millis(), context.user(), comment)));
+        store.change(now ->
+                now.with(
+                        new Acknowledgement(
+                                name, causes, clock.millis(), context.user(), comment)));
     }
 
     @Endpoint(

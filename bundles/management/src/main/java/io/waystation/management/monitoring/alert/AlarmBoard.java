@@ -34,12 +34,11 @@ public final class AlarmBoard {
      */
     public synchronized void update(long nowMs, Map<Cause, Long> found) {
         Map<Cause, Alarm> next = new HashMap<>();
-        found.forEach(
-                (cause, value) -> {
-                    Alarm before = detected.get(cause);
-                    long sinceMs = before == null ? nowMs : before.sinceMs();
-                    next.put(cause, Alarm.from(cause, value, sinceMs, ""));
-                });
+        found.forEach((cause, value) -> {
+            Alarm before = detected.get(cause);
+            long sinceMs = before == null ? nowMs : before.sinceMs();
+            next.put(cause, Alarm.from(cause, value, sinceMs, ""));
+        });
         detected = next;
         lastCheckMs = nowMs;
     }
@@ -51,10 +50,8 @@ public final class AlarmBoard {
      */
     public synchronized void collect(long nowMs, Map<String, List<ReplicaFacts>> replicas) {
         Map<String, List<ReplicaAlarm>> byReplica = new HashMap<>();
-        replicas.forEach(
-                (group, ofGroup) ->
-                        ofGroup.forEach(
-                                each -> byReplica.put(group + "@" + each.node(), each.alarms())));
+        replicas.forEach((group, ofGroup) ->
+                ofGroup.forEach(each -> byReplica.put(group + "@" + each.node(), each.alarms())));
         replicaAlarms = updated(replicaAlarms, nowMs, byReplica);
     }
 
@@ -79,15 +76,14 @@ public final class AlarmBoard {
     private static Map<Cause, Alarm> updated(
             Map<Cause, Alarm> before, long nowMs, Map<String, List<ReplicaAlarm>> bySource) {
         Map<Cause, Alarm> next = new HashMap<>();
-        bySource.forEach(
-                (source, alarms) -> {
-                    for (ReplicaAlarm each : alarms) {
-                        Alarm alarm = Alarm.raisedBy(source, each, nowMs);
-                        next.put(
-                                alarm.cause(),
-                                alarm.since(before.getOrDefault(alarm.cause(), alarm).sinceMs()));
-                    }
-                });
+        bySource.forEach((source, alarms) -> {
+            for (ReplicaAlarm each : alarms) {
+                Alarm alarm = Alarm.raisedBy(source, each, nowMs);
+                next.put(
+                        alarm.cause(),
+                        alarm.since(before.getOrDefault(alarm.cause(), alarm).sinceMs()));
+            }
+        });
         return next;
     }
 

@@ -53,14 +53,13 @@ public record AlarmRules(long diskPercent, long lagBytes, long backlogMessages) 
                 }
             }
         }
-        measured.forEach(
-                (series, value) -> {
-                    if (series.measure() == Measure.DISK && value >= diskPercent) {
-                        found.put(new Cause("DISK", series.of()), Math.round(value));
-                    } else if (series.measure() == Measure.BACKLOG && value >= backlogMessages) {
-                        found.put(new Cause("BACKLOG", series.of()), Math.round(value));
-                    }
-                });
+        measured.forEach((series, value) -> {
+            if (series.measure() == Measure.DISK && value >= diskPercent) {
+                found.put(new Cause("DISK", series.of()), Math.round(value));
+            } else if (series.measure() == Measure.BACKLOG && value >= backlogMessages) {
+                found.put(new Cause("BACKLOG", series.of()), Math.round(value));
+            }
+        });
         return found;
     }
 

@@ -83,10 +83,8 @@ public final class Certificates {
 
     private static boolean isStored(KeyValues stored, Map<String, String> desired) {
         return desired.entrySet().stream()
-                .allMatch(
-                        each ->
-                                each.getValue()
-                                        .equals(stored.values().getOrDefault(each.getKey(), "")));
+                .allMatch(each ->
+                        each.getValue().equals(stored.values().getOrDefault(each.getKey(), "")));
     }
 
     /**
@@ -99,15 +97,14 @@ public final class Certificates {
             KeyValues shared, Function<String, List<Validity>> reported, long nowMs) {
         Map<Cause, Long> found = new HashMap<>();
         shared.withPrefix(KEY)
-                .forEach(
-                        (key, text) -> {
-                            String node = key.substring(KEY.length());
-                            List<Validity> known = reported.apply(node);
-                            if (known.isEmpty()) {
-                                known = List.of(new Validity(Long.parseLong(text), Long.MAX_VALUE));
-                            }
-                            known.forEach(each -> addAlarms(node, each, nowMs, found));
-                        });
+                .forEach((key, text) -> {
+                    String node = key.substring(KEY.length());
+                    List<Validity> known = reported.apply(node);
+                    if (known.isEmpty()) {
+                        known = List.of(new Validity(Long.parseLong(text), Long.MAX_VALUE));
+                    }
+                    known.forEach(each -> addAlarms(node, each, nowMs, found));
+                });
         return found;
     }
 

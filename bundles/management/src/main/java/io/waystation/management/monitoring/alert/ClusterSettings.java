@@ -60,7 +60,7 @@ public final class ClusterSettings {
      * @throws ManagementException INVALID if the value is invalid
      */
     public void validate(Setting setting, String text) {
-        String unused =
+        String _ =
                 context.read(
                         SEE_SETTINGS,
                         () -> {
@@ -81,12 +81,11 @@ public final class ClusterSettings {
      */
     public void change(Map<Setting, String> expected, Map<Setting, String> desired) {
         Map<Setting, String> changes = new EnumMap<>(Setting.class);
-        desired.forEach(
-                (setting, text) -> {
-                    if (!text.equals(expected.get(setting))) {
-                        changes.put(setting, setting.declaration().normalize(text));
-                    }
-                });
+        desired.forEach((setting, text) -> {
+            if (!text.equals(expected.get(setting))) {
+                changes.put(setting, setting.declaration().normalize(text));
+            }
+        });
         context.change(
                 CHANGE_SETTINGS,
                 new Change(
@@ -102,11 +101,9 @@ public final class ClusterSettings {
     private static String recorded(
             Map<Setting, String> changes, BiFunction<Setting, String, String> text) {
         return changes.entrySet().stream()
-                .map(
-                        change ->
-                                SettingValues.auditValue(
-                                        change.getKey(),
-                                        text.apply(change.getKey(), change.getValue())))
+                .map(change ->
+                        SettingValues.auditValue(
+                                change.getKey(), text.apply(change.getKey(), change.getValue())))
                 .collect(Collectors.joining(" "));
     }
 

@@ -98,11 +98,9 @@ public final class HandlingStore {
             return;
         }
         try {
-            change(
-                    now ->
-                            now.withAcknowledgements(
-                                    now.acknowledgements().stream()
-                                            .map(each -> each.without(ended))));
+            change(now ->
+                    now.withAcknowledgements(
+                            now.acknowledgements().stream().map(each -> each.without(ended))));
         } catch (ManagementException e) {
             LOG.debug("Failed to remove acknowledgements; will retry: {}", e.getMessage());
         }

@@ -53,10 +53,8 @@ public final class JmsAlarmRules {
     private static Set<String> missingBridges(KeyValues settings, JmsSample sample) {
         Set<String> names =
                 sample.destinations().values().stream()
-                        .filter(
-                                load ->
-                                        load.figures().consumers() == 0
-                                                && load.figures().depth() > 0)
+                        .filter(load ->
+                                load.figures().consumers() == 0 && load.figures().depth() > 0)
                         .flatMap(load -> BridgeOutline.ownerOf(load.name()).stream())
                         .collect(Collectors.toCollection(HashSet::new));
         if (!names.isEmpty()) {

@@ -89,10 +89,8 @@ public final class LagThresholds {
     private Lag measure(Quota quota, Admin admin) {
         List<Map.Entry<MessageQueue, ConsumeOffset>> lagging =
                 admin.progress(quota.name()).entrySet().stream()
-                        .filter(
-                                queue ->
-                                        covers(quota, queue.getKey().topic())
-                                                && queue.getValue().lag() > 0)
+                        .filter(queue ->
+                                covers(quota, queue.getKey().topic()) && queue.getValue().lag() > 0)
                         .toList();
         long messages = lagging.stream().mapToLong(queue -> queue.getValue().lag()).sum();
         if (quota.delaySeconds() == 0) {
@@ -123,19 +121,15 @@ public final class LagThresholds {
             KeyValues shared, List<ConsumerHealth> groups) {
         Set<String> exempt =
                 watched(shared).stream()
-                        .filter(
-                                quota ->
-                                        quota.delaySeconds() > 0
-                                                && quota.topic().equals(RateLimit.ANY))
+                        .filter(quota ->
+                                quota.delaySeconds() > 0 && quota.topic().equals(RateLimit.ANY))
                         .map(Quota::name)
                         .collect(Collectors.toSet());
         return groups.stream()
-                .map(
-                        each ->
-                                exempt.contains(each.group())
-                                        ? new ConsumerHealth(
-                                                each.group(), 0, false, each.deadLetters())
-                                        : each)
+                .map(each ->
+                        exempt.contains(each.group())
+                                ? new ConsumerHealth(each.group(), 0, false, each.deadLetters())
+                                : each)
                 .toList();
     }
 

@@ -138,10 +138,8 @@ public final class Notifier implements NodeAlarmSource, AutoCloseable {
         Predicate<Alarm> mayHold = board.mayHold();
         outbox.observe(
                 board.list().stream()
-                        .filter(
-                                alarm ->
-                                        !handling.isSilenced(alarm)
-                                                && !restart.explains(alarm, nowMs))
+                        .filter(alarm ->
+                                !handling.isSilenced(alarm) && !restart.explains(alarm, nowMs))
                         .filter(alarm -> alarm.concerns(audience))
                         .map(alarm -> alarm.restrictedTo(audience).describe())
                         .toList(),

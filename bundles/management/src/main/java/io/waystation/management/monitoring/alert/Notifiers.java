@@ -74,14 +74,11 @@ public final class Notifiers implements NodeAlarmSource, AutoCloseable {
         for (String role : TeamWebHook.rolesIn(stored)) {
             byRole.computeIfAbsent(role, _ -> factory.apply(TeamWebHook.type(role)));
         }
-        byRole.forEach(
-                (name, notifier) -> {
-                    Optional<LimitedRole> role = LimitedRole.find(stored, name);
-                    notifier.update(
-                            board,
-                            current,
-                            resource -> role.isPresent() && role.get().covers(resource));
-                });
+        byRole.forEach((name, notifier) -> {
+            Optional<LimitedRole> role = LimitedRole.find(stored, name);
+            notifier.update(
+                    board, current, resource -> role.isPresent() && role.get().covers(resource));
+        });
     }
 
     private Stream<Notifier> notifiers() {

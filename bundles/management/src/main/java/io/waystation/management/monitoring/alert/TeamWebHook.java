@@ -38,13 +38,8 @@ public record TeamWebHook(String url, String format, String secret) {
                 "webhook." + role,
                 settings ->
                         of(role, settings)
-                                .map(
-                                        hook ->
-                                                WebHook.at(
-                                                        hook.url,
-                                                        hook.format,
-                                                        hook.secret,
-                                                        settings)),
+                                .map(hook ->
+                                        WebHook.at(hook.url, hook.format, hook.secret, settings)),
                 settings -> rolesIn(settings.stored()).contains(role));
     }
 

@@ -64,14 +64,10 @@ public final class TeamWebHooks {
                                 Reason.CONFLICT,
                                 features.obstacle(FeatureLevel.V5, "A role's webhook"));
                     }
-                    store.change(
-                            now ->
-                                    Map.of(
-                                            LimitedRole.WEB_HOOK_KEY + role,
-                                            checked(
-                                                    role,
-                                                    new TeamWebHook(url, format, secret),
-                                                    now)));
+                    store.change(now ->
+                            Map.of(
+                                    LimitedRole.WEB_HOOK_KEY + role,
+                                    checked(role, new TeamWebHook(url, format, secret), now)));
                 });
     }
 

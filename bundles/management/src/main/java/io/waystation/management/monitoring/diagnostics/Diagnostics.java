@@ -145,7 +145,7 @@ public final class Diagnostics {
                 EXPORT_SUPPORT_BUNDLE,
                 new Change(node, "", ""),
                 () -> {
-                    int unused = write(calls.call(node, SUPPORT_BUNDLE, requester), out);
+                    int _ = write(calls.call(node, SUPPORT_BUNDLE, requester), out);
                 });
     }
 

@@ -41,11 +41,9 @@ public final class ConsumerSamples {
         latest =
                 polled.values().stream()
                         .flatMap(List::stream)
-                        .filter(
-                                each ->
-                                        existing.contains(each.group())
-                                                || (!isComplete
-                                                        && latest.containsKey(each.group())))
+                        .filter(each ->
+                                existing.contains(each.group())
+                                        || (!isComplete && latest.containsKey(each.group())))
                         .collect(
                                 Collectors.toMap(
                                         ConsumerHealth::group, each -> each, ConsumerHealth::plus));
@@ -56,19 +54,16 @@ public final class ConsumerSamples {
             GroupTopics master = cluster.admin().topicsOf(brokerGroup);
             List<ConsumerHealth> figures = new ArrayList<>();
             master.consumerDelays()
-                    .forEach(
-                            (group, text) ->
-                                    figures.add(
-                                            new ConsumerHealth(
-                                                    group,
-                                                    number(text, 0),
-                                                    isAbsent(group, number(text, 1)),
-                                                    0)));
+                    .forEach((group, text) ->
+                            figures.add(
+                                    new ConsumerHealth(
+                                            group,
+                                            number(text, 0),
+                                            isAbsent(group, number(text, 1)),
+                                            0)));
             master.countDeadLetters(Cluster.CONSOLE_GROUP)
-                    .forEach(
-                            (group, text) ->
-                                    figures.add(
-                                            new ConsumerHealth(group, 0, false, number(text, 1))));
+                    .forEach((group, text) ->
+                            figures.add(new ConsumerHealth(group, 0, false, number(text, 1))));
             return figures;
         } catch (WaystationException e) {
             LOG.debug("Failed to read the consumers of {}: {}", brokerGroup, e.toString());

@@ -208,7 +208,7 @@ public final class HistoryStore implements AutoCloseable {
 
     private void change(String sql, Object... values) {
         try {
-            boolean unused = database.update(sql, values);
+            boolean _ = database.update(sql, values);
         } catch (SQLException e) {
             throw H2Database.failed(e);
         }

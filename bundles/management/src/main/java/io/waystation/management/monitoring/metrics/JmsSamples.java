@@ -72,24 +72,22 @@ public final class JmsSamples {
      */
     public void startPoll(Cluster cluster) {
         if (isPolling.compareAndSet(false, true)) {
-            Thread unused =
+            Thread _ =
                     Thread.ofVirtual()
                             .name("jms-sample")
-                            .start(
-                                    () -> {
-                                        try {
-                                            poll(
-                                                    () -> cluster.admin().isJmsInUse(),
-                                                    request ->
-                                                            cluster.admin()
-                                                                    .jms(
-                                                                            JmsCommand
-                                                                                    .MEASURE_DESTINATIONS,
-                                                                            request));
-                                        } finally {
-                                            isPolling.set(false);
-                                        }
-                                    });
+                            .start(() -> {
+                                try {
+                                    poll(
+                                            () -> cluster.admin().isJmsInUse(),
+                                            request ->
+                                                    cluster.admin()
+                                                            .jms(
+                                                                    JmsCommand.MEASURE_DESTINATIONS,
+                                                                    request));
+                                } finally {
+                                    isPolling.set(false);
+                                }
+                            });
         }
     }
 
@@ -172,12 +170,11 @@ public final class JmsSamples {
                                 load.inPerSecond(),
                                 Measure.JMS_OUT,
                                 load.outPerSecond())
-                        .forEach(
-                                (measure, value) -> {
-                                    if (value >= 0) {
-                                        values.put(new Series(measure, subject), value);
-                                    }
-                                });
+                        .forEach((measure, value) -> {
+                            if (value >= 0) {
+                                values.put(new Series(measure, subject), value);
+                            }
+                        });
             }
         }
     }

@@ -50,7 +50,7 @@ final class TimelineBuilder {
      * @param atMs the sample's time, which must lie within the timeline
      */
     void add(long atMs, Series series, double value) {
-        Line line = lines.computeIfAbsent(series, unused -> new Line(steps));
+        Line line = lines.computeIfAbsent(series, _ -> new Line(steps));
         int step = (int) ((atMs - fromMs) / stepMs);
         first = Math.min(first, step);
         int count = ++line.counts[step];

@@ -79,11 +79,8 @@ public final class TrafficSamples {
     public Map<Series, Double> backlogs() {
         Map<Series, Double> values = new HashMap<>();
         groups.lastKnownTop()
-                .forEach(
-                        (name, load) ->
-                                values.put(
-                                        new Series(Measure.BACKLOG, name),
-                                        (double) load.messages()));
+                .forEach((name, load) ->
+                        values.put(new Series(Measure.BACKLOG, name), (double) load.messages()));
         return values;
     }
 

@@ -45,9 +45,8 @@ public final class Outbox {
         Set<String> listed = active.stream().map(Description::cause).collect(Collectors.toSet());
         Predicate<Description> ended =
                 alarm -> !listed.contains(alarm.cause()) && !mayPersist.test(alarm);
-        episodes.replaceAll(
-                (_, each) ->
-                        each.isActive() && ended.test(each.alarm()) ? each.endedAt(nowMs) : each);
+        episodes.replaceAll((_, each) ->
+                each.isActive() && ended.test(each.alarm()) ? each.endedAt(nowMs) : each);
         Set<String> known = new HashSet<>();
         episodes.values().stream()
                 .filter(Episode::isActive)

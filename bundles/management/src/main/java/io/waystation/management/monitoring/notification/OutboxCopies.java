@@ -143,7 +143,7 @@ public final class OutboxCopies implements AutoCloseable {
         }
         Future<?> write = writer.submit(this::write);
         try {
-            Object unused = write.get(WRITE_WAIT_S, TimeUnit.SECONDS);
+            Object _ = write.get(WRITE_WAIT_S, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException e) {
             LOG.debug("Continuing before {} is written: {}", file, e.toString());
         } catch (InterruptedException e) {

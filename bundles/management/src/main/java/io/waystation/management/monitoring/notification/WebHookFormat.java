@@ -51,13 +51,12 @@ public enum WebHookFormat {
         return Stream.of(values())
                 .filter(format -> format.name().equalsIgnoreCase(name))
                 .findFirst()
-                .orElseThrow(
-                        () ->
-                                new InvalidValueException(
-                                        Text.of(
-                                                "WEBHOOK_FORMAT",
-                                                "The webhook format must be one of {0}",
-                                                List.of(values()))));
+                .orElseThrow(() ->
+                        new InvalidValueException(
+                                Text.of(
+                                        "WEBHOOK_FORMAT",
+                                        "The webhook format must be one of {0}",
+                                        List.of(values()))));
     }
 
     /** Infers the webhook format from the host name of the webhook's URL. */

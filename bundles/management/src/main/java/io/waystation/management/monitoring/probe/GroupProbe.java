@@ -50,11 +50,8 @@ final class GroupProbe implements AutoCloseable {
         BrokerData route = routes.groups().get(group);
         if (route != null) {
             route.addresses()
-                    .forEach(
-                            (id, address) ->
-                                    targets.put(
-                                            id,
-                                            new Target(reports.nodeAt(group, address), address)));
+                    .forEach((id, address) ->
+                            targets.put(id, new Target(reports.nodeAt(group, address), address)));
         }
         master = targets.get(MASTER_ID);
         routeNs = routes.atNs();
@@ -62,12 +59,11 @@ final class GroupProbe implements AutoCloseable {
         targets.values()
                 .removeIf(
                         target -> target.node.equals(self) && !(isAlone && target.equals(master)));
-        ports.forEach(
-                (target, port) -> {
-                    if (!targets.containsValue(target)) {
-                        port.close();
-                    }
-                });
+        ports.forEach((target, port) -> {
+            if (!targets.containsValue(target)) {
+                port.close();
+            }
+        });
         ports.keySet().retainAll(targets.values());
         for (Target target : targets.values()) {
             ports.computeIfAbsent(
@@ -88,13 +84,12 @@ final class GroupProbe implements AutoCloseable {
         boolean wasFailing = isMasterFailing;
         isMasterFailing = masterPort().filter(PortProbe::isFailing).isPresent();
         if (isMasterFailing && !wasFailing) {
-            ports.forEach(
-                    (target, port) -> {
-                        if (!target.equals(master)) {
-                            port.reconnect();
-                            port.wake();
-                        }
-                    });
+            ports.forEach((target, port) -> {
+                if (!target.equals(master)) {
+                    port.reconnect();
+                    port.wake();
+                }
+            });
         }
     }
 

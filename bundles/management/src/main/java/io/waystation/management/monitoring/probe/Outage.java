@@ -49,13 +49,13 @@ public record Outage(
      */
     static List<Outage> merge(Collection<Outage> records) {
         List<Outage> sorted = new ArrayList<>(records);
-        sorted.sort(Comparator.comparing(Outage::group).thenComparing(Outage::endMs));
+        sorted.sort(Comparator.comparing(Outage::group).thenComparingLong(Outage::endMs));
         List<Outage> merged = new ArrayList<>();
         for (Outage next : sorted) {
             boolean isSame = !merged.isEmpty() && merged.getLast().isSameAs(next);
             merged.add(isSame ? merged.removeLast().join(next) : next);
         }
-        merged.sort(Comparator.comparing(Outage::startMs).reversed());
+        merged.sort(Comparator.comparingLong(Outage::startMs).reversed());
         return merged;
     }
 

@@ -17,14 +17,13 @@ record ProbeReports(Map<String, ProbeReport> byNode) {
     /** Returns a group's open replicas, by node. */
     Map<String, Endpoint> replicas(String group) {
         Map<String, Endpoint> replicas = new TreeMap<>();
-        byNode.forEach(
-                (node, report) -> {
-                    for (Endpoint endpoint : report.endpoints()) {
-                        if (endpoint.group().equals(group)) {
-                            replicas.put(node, endpoint);
-                        }
-                    }
-                });
+        byNode.forEach((node, report) -> {
+            for (Endpoint endpoint : report.endpoints()) {
+                if (endpoint.group().equals(group)) {
+                    replicas.put(node, endpoint);
+                }
+            }
+        });
         return replicas;
     }
 
@@ -57,14 +56,11 @@ record ProbeReports(Map<String, ProbeReport> byNode) {
     /** Returns the results for a replica's port, at most one from each node. */
     private List<Observation> ofPort(String group, String node) {
         return byNode.values().stream()
-                .flatMap(
-                        report ->
-                                report.ports().stream()
-                                        .filter(
-                                                port ->
-                                                        port.group().equals(group)
-                                                                && port.node().equals(node))
-                                        .limit(1))
+                .flatMap(report ->
+                        report.ports().stream()
+                                .filter(port ->
+                                        port.group().equals(group) && port.node().equals(node))
+                                .limit(1))
                 .toList();
     }
 
@@ -97,11 +93,8 @@ record ProbeReports(Map<String, ProbeReport> byNode) {
                                 .flatMap(report -> report.ports().stream())
                                 .collect(Collectors.groupingBy(Observation::address)));
         return byAddress.values().stream()
-                .filter(
-                        all ->
-                                all.stream()
-                                        .allMatch(
-                                                port -> port.result() == ProbeResult.NEVER_REACHED))
+                .filter(all ->
+                        all.stream().allMatch(port -> port.result() == ProbeResult.NEVER_REACHED))
                 .map(List::getFirst)
                 .toList();
     }

@@ -118,12 +118,11 @@ final class Prober implements AutoCloseable {
     }
 
     private void retain(List<String> names) {
-        groups.forEach(
-                (name, group) -> {
-                    if (!names.contains(name)) {
-                        group.close();
-                    }
-                });
+        groups.forEach((name, group) -> {
+            if (!names.contains(name)) {
+                group.close();
+            }
+        });
         groups.keySet().retainAll(names);
     }
 

@@ -79,12 +79,11 @@ final class ReportExchange implements ChannelListener, AutoCloseable {
     ProbeReports current() {
         long nowNs = System.nanoTime();
         Map<String, ProbeReport> recent = new TreeMap<>();
-        entries.forEach(
-                (node, entry) -> {
-                    if (nowNs - entry.atNs < AGE_NS_MAX) {
-                        recent.put(node, entry.report);
-                    }
-                });
+        entries.forEach((node, entry) -> {
+            if (nowNs - entry.atNs < AGE_NS_MAX) {
+                recent.put(node, entry.report);
+            }
+        });
         return new ProbeReports(recent);
     }
 

@@ -93,51 +93,37 @@ public final class MetricValues {
 
     MetricSnapshots snapshots() {
         List<MetricSnapshot> all = new ArrayList<>();
-        numbers.forEach(
-                (metric, series) ->
-                        all.add(
-                                metric.isCounter()
-                                        ? counter(metadata(metric), series)
-                                        : gauge(metadata(metric), series)));
-        histograms.forEach(
-                (metric, series) ->
-                        all.add(new HistogramSnapshot(metadata(metric), series.values())));
-        pluginFamilies.forEach(
-                (name, family) -> {
-                    MetricMetadata metadata = new MetricMetadata(name, family.first().help());
-                    boolean isCounter =
-                            family.first().name().endsWith("_total")
-                                    && family.series().values().stream()
-                                            .allMatch(value -> value >= 0);
-                    all.add(
-                            isCounter
-                                    ? counter(metadata, family.series())
-                                    : gauge(metadata, family.series()));
-                });
+        numbers.forEach((metric, series) ->
+                all.add(
+                        metric.isCounter()
+                                ? counter(metadata(metric), series)
+                                : gauge(metadata(metric), series)));
+        histograms.forEach((metric, series) ->
+                all.add(new HistogramSnapshot(metadata(metric), series.values())));
+        pluginFamilies.forEach((name, family) -> {
+            MetricMetadata metadata = new MetricMetadata(name, family.first().help());
+            boolean isCounter =
+                    family.first().name().endsWith("_total")
+                            && family.series().values().stream().allMatch(value -> value >= 0);
+            all.add(
+                    isCounter
+                            ? counter(metadata, family.series())
+                            : gauge(metadata, family.series()));
+        });
         return new MetricSnapshots(all);
     }
 
     private static MetricSnapshot counter(MetricMetadata metadata, Map<Labels, Double> series) {
         List<CounterDataPointSnapshot> points = new ArrayList<>();
-        series.forEach(
-                (labels, value) ->
-                        points.add(
-                                CounterDataPointSnapshot.builder()
-                                        .labels(labels)
-                                        .value(value)
-                                        .build()));
+        series.forEach((labels, value) ->
+                points.add(CounterDataPointSnapshot.builder().labels(labels).value(value).build()));
         return new CounterSnapshot(metadata, points);
     }
 
     private static MetricSnapshot gauge(MetricMetadata metadata, Map<Labels, Double> series) {
         List<GaugeDataPointSnapshot> points = new ArrayList<>();
-        series.forEach(
-                (labels, value) ->
-                        points.add(
-                                GaugeDataPointSnapshot.builder()
-                                        .labels(labels)
-                                        .value(value)
-                                        .build()));
+        series.forEach((labels, value) ->
+                points.add(GaugeDataPointSnapshot.builder().labels(labels).value(value).build()));
         return new GaugeSnapshot(metadata, points);
     }
 

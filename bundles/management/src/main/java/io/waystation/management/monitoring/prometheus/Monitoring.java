@@ -201,35 +201,30 @@ public final class Monitoring {
         Sample sample = latest;
         MetricValues values = new MetricValues();
         plugins.get()
-                .forEach(
-                        report ->
-                                report.metrics()
-                                        .forEach(metric -> values.set(report.plugin(), metric)));
+                .forEach(report ->
+                        report.metrics().forEach(metric -> values.set(report.plugin(), metric)));
         values.set(Metric.READY, notReadyReason().isEmpty() ? 1 : 0);
         values.set(Metric.CLUSTER_NODES, clusterNodes.getAsInt());
         values.set(Metric.SAMPLE_TIMESTAMP_SECONDS, sample.timeMs() / 1e3);
         values.set(Metric.CONSUMER_GROUPS_UNMEASURED, sample.unmeasuredGroups());
         AlarmMetrics.add(values, sample.alarms());
         sample.backlogs()
-                .forEach(
-                        (series, lag) ->
-                                values.set(Metric.CONSUMER_LAG_MESSAGES, series.of(), lag));
+                .forEach((series, lag) ->
+                        values.set(Metric.CONSUMER_LAG_MESSAGES, series.of(), lag));
         sample.groups().forEach(group -> addGroup(values, group));
         sample.replicas()
-                .forEach(
-                        (group, replicas) ->
-                                replicas.stream()
-                                        .filter(facts -> facts.node().equals(node))
-                                        .forEach(facts -> addTraffic(values, group, facts)));
+                .forEach((group, replicas) ->
+                        replicas.stream()
+                                .filter(facts -> facts.node().equals(node))
+                                .forEach(facts -> addTraffic(values, group, facts)));
         Optional.ofNullable(probes).ifPresent(source -> addProbes(values, source));
         ConsumerMetrics.add(values, consumers);
         JmsMetrics.add(values, jms.get());
         StorageMetrics.add(values, storage);
         links.get().forEach(link -> addLink(values, link));
         backups.get()
-                .forEach(
-                        (group, timeMs) ->
-                                values.set(Metric.BACKUP_TIMESTAMP_SECONDS, group, timeMs / 1e3));
+                .forEach((group, timeMs) ->
+                        values.set(Metric.BACKUP_TIMESTAMP_SECONDS, group, timeMs / 1e3));
         return values;
     }
 
@@ -271,20 +266,16 @@ public final class Monitoring {
         values.set(Metric.GROUP_REPLICAS, name, group.members().size());
         values.set(Metric.GROUP_IN_SYNC_REPLICAS, name, group.inSyncCount());
         ownReplica(group)
-                .ifPresent(
-                        replica -> {
-                            values.set(
-                                    Metric.REPLICA_MASTER,
-                                    name,
-                                    replica.state() == Replica.State.MASTER ? 1 : 0);
-                            values.set(Metric.REPLICA_IN_SYNC, name, isInSync(replica) ? 1 : 0);
-                            if (replica.lagBytes() >= 0) {
-                                values.set(
-                                        Metric.REPLICATION_LAG_BYTES,
-                                        name,
-                                        (double) replica.lagBytes());
-                            }
-                        });
+                .ifPresent(replica -> {
+                    values.set(
+                            Metric.REPLICA_MASTER,
+                            name,
+                            replica.state() == Replica.State.MASTER ? 1 : 0);
+                    values.set(Metric.REPLICA_IN_SYNC, name, isInSync(replica) ? 1 : 0);
+                    if (replica.lagBytes() >= 0) {
+                        values.set(Metric.REPLICATION_LAG_BYTES, name, (double) replica.lagBytes());
+                    }
+                });
     }
 
     private static void addTraffic(MetricValues values, String group, ReplicaFacts facts) {

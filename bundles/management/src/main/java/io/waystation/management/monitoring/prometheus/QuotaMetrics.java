@@ -10,26 +10,24 @@ final class QuotaMetrics {
     private QuotaMetrics() {}
 
     static void add(MetricValues values, String group, Map<String, RateLimitCounts> limits) {
-        limits.forEach(
-                (key, counts) -> {
-                    String[] parts = key.split(",", 3);
-                    Labels labels =
-                            Labels.of(
-                                    "broker_group",
-                                    group,
-                                    "kind",
-                                    parts[0],
-                                    "name",
-                                    parts[1],
-                                    "topic",
-                                    parts[2]);
-                    Map.of("delayed", counts.delayed(), "refused", counts.refused())
-                            .forEach(
-                                    (effect, count) ->
-                                            values.set(
-                                                    Metric.RATE_LIMITED_TOTAL,
-                                                    labels.add("effect", effect),
-                                                    count.doubleValue()));
-                });
+        limits.forEach((key, counts) -> {
+            String[] parts = key.split(",", 3);
+            Labels labels =
+                    Labels.of(
+                            "broker_group",
+                            group,
+                            "kind",
+                            parts[0],
+                            "name",
+                            parts[1],
+                            "topic",
+                            parts[2]);
+            Map.of("delayed", counts.delayed(), "refused", counts.refused())
+                    .forEach((effect, count) ->
+                            values.set(
+                                    Metric.RATE_LIMITED_TOTAL,
+                                    labels.add("effect", effect),
+                                    count.doubleValue()));
+        });
     }
 }

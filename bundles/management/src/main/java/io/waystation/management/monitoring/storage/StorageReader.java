@@ -45,10 +45,9 @@ public record StorageReader(Cluster cluster) {
             List<BrokerGroup> groups, Predicate<String> nodes, String namePart, int limit) {
         List<Source> sources =
                 groups.stream()
-                        .flatMap(
-                                group ->
-                                        group.replicas().stream()
-                                                .map(replica -> new Source(group.name(), replica)))
+                        .flatMap(group ->
+                                group.replicas().stream()
+                                        .map(replica -> new Source(group.name(), replica)))
                         .filter(source -> nodes.test(source.replica.node()))
                         .toList();
         List<Optional<StorageStatus>> statuses =
@@ -66,9 +65,8 @@ public record StorageReader(Cluster cluster) {
             }
         }
         List<Usage> usages = new ArrayList<>();
-        masters.forEach(
-                (group, status) ->
-                        status.holdings().forEach(each -> usages.add(Usage.of(group, each))));
+        masters.forEach((group, status) ->
+                status.holdings().forEach(each -> usages.add(Usage.of(group, each))));
         usages.sort(
                 Comparator.comparing(Usage::state)
                         .thenComparing(Usage::bytes, Comparator.reverseOrder()));

@@ -43,12 +43,11 @@ public final class BackupFeature implements ManagementFeature {
         node.add(new NodeExports(runs, self, settings, node.get(InstantSource.class)));
         node.onStop(runs::close);
         node.get(OperationLedger.class)
-                .observe(
-                        _ ->
-                                runs.list().stream()
-                                        .filter(run -> run.kind() == BackupRun.Kind.BACKUP)
-                                        .map(BackupRun::asOperation)
-                                        .toList());
+                .observe(_ ->
+                        runs.list().stream()
+                                .filter(run -> run.kind() == BackupRun.Kind.BACKUP)
+                                .map(BackupRun::asOperation)
+                                .toList());
         node.alarms(runs.alarms());
         runs.recordRestore(self.data().resolve("restore.done"));
     }

@@ -193,14 +193,13 @@ public final class BackupRuns implements AutoCloseable {
                         directory,
                         base);
         return groups.stream()
-                .map(
-                        group ->
-                                begin(
-                                        Kind.BACKUP,
-                                        group,
-                                        directory.resolve(group.value()),
-                                        requester,
-                                        progress -> Result.of(job.write(group, progress))))
+                .map(group ->
+                        begin(
+                                Kind.BACKUP,
+                                group,
+                                directory.resolve(group.value()),
+                                requester,
+                                progress -> Result.of(job.write(group, progress))))
                 .toList();
     }
 
@@ -223,19 +222,17 @@ public final class BackupRuns implements AutoCloseable {
         checkNotBusy();
         BackupArchive archive = archive();
         return backups.groups().stream()
-                .map(
-                        backup ->
-                                begin(
-                                        Kind.CHECK,
-                                        backup.origin().group(),
-                                        backup.folder(),
-                                        requester,
-                                        progress ->
-                                                new Result(
-                                                        backup.summary(),
-                                                        backups.verify(
-                                                                backup, archive, scratch, progress),
-                                                        Text.EMPTY)))
+                .map(backup ->
+                        begin(
+                                Kind.CHECK,
+                                backup.origin().group(),
+                                backup.folder(),
+                                requester,
+                                progress ->
+                                        new Result(
+                                                backup.summary(),
+                                                backups.verify(backup, archive, scratch, progress),
+                                                Text.EMPTY)))
                 .toList();
     }
 
@@ -297,15 +294,13 @@ public final class BackupRuns implements AutoCloseable {
         BackupRun[] run = {started};
         try {
             Result result =
-                    work.execute(
-                            (bytes, total) -> {
-                                if (isClosed) {
-                                    throw new WaystationException(
-                                            Category.ERROR, "the node is stopping");
-                                }
-                                run[0] = run[0].copied(bytes, total, clock.millis());
-                                history.update(run[0]);
-                            });
+                    work.execute((bytes, total) -> {
+                        if (isClosed) {
+                            throw new WaystationException(Category.ERROR, "the node is stopping");
+                        }
+                        run[0] = run[0].copied(bytes, total, clock.millis());
+                        history.update(run[0]);
+                    });
             return run[0].ended(
                     result.backup(), result.messages(), result.warning(), clock.millis());
         } catch (WaystationException e) {

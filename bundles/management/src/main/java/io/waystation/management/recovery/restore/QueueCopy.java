@@ -150,9 +150,8 @@ final class QueueCopy {
     /** The margin is wide, because a copy lacks some properties of its original. */
     private static boolean isLarge(ReceivedMessage copy) {
         int[] bytes = {0};
-        copy.forEachProperty(
-                (name, value) ->
-                        bytes[0] += (name + value).getBytes(StandardCharsets.UTF_8).length + 2);
+        copy.forEachProperty((name, value) ->
+                bytes[0] += (name + value).getBytes(StandardCharsets.UTF_8).length + 2);
         return bytes[0] > Short.MAX_VALUE / 2;
     }
 

@@ -103,22 +103,21 @@ public final class RestoreAgent implements AutoCloseable {
         starting.add(id);
         try {
             node.shared()
-                    .change(
-                            shared -> {
-                                RestoreRecord last = RestoreRecord.in(shared);
-                                node.operations().requireLocks(shared, OperationType.RESTORE, "");
-                                return new RestoreRecord(
-                                                last.number() + 1,
-                                                id,
-                                                Phase.STARTING,
-                                                preview.backup(),
-                                                preview.untilMs(),
-                                                who,
-                                                from,
-                                                node.self(),
-                                                System.currentTimeMillis())
-                                        .toChange(Phase.STARTING, Text.EMPTY);
-                            });
+                    .change(shared -> {
+                        RestoreRecord last = RestoreRecord.in(shared);
+                        node.operations().requireLocks(shared, OperationType.RESTORE, "");
+                        return new RestoreRecord(
+                                        last.number() + 1,
+                                        id,
+                                        Phase.STARTING,
+                                        preview.backup(),
+                                        preview.untilMs(),
+                                        who,
+                                        from,
+                                        node.self(),
+                                        System.currentTimeMillis())
+                                .toChange(Phase.STARTING, Text.EMPTY);
+                    });
             RestoreRecord restore = RestoreRecord.in(node.shared().current());
             if (restore.id().equals(id)) {
                 sendOrders(plan, restore);
@@ -150,15 +149,11 @@ public final class RestoreAgent implements AutoCloseable {
     private void sendOrders(RestorePlanner.Plan plan, RestoreRecord restore) {
         try {
             plan.publicKeys()
-                    .forEach(
-                            (name, key) -> {
-                                String order =
-                                        LENIENT.valueToTree(plan.orders().apply(restore, name))
-                                                .toString();
-                                Subject unused =
-                                        node.calls()
-                                                .call(name, STAGE, TokenCipher.seal(order, key));
-                            });
+                    .forEach((name, key) -> {
+                        String order =
+                                LENIENT.valueToTree(plan.orders().apply(restore, name)).toString();
+                        Subject _ = node.calls().call(name, STAGE, TokenCipher.seal(order, key));
+                    });
         } catch (ManagementException e) {
             advance(restore, Phase.FAILED, e.text());
             throw e;
@@ -187,17 +182,15 @@ public final class RestoreAgent implements AutoCloseable {
      */
     void cancel() {
         node.shared()
-                .change(
-                        shared -> {
-                            RestoreRecord restore = RestoreRecord.in(shared);
-                            if (!restore.phase().isUndecided() || isRestoredBy(restore)) {
-                                throw Reason.CONFLICT.because(
-                                        "RESTORE_NOT_STAGING",
-                                        "No restore is being staged, so there is nothing to"
-                                                + " cancel");
-                            }
-                            return restore.toChange(Phase.CANCELLED, Text.EMPTY);
-                        });
+                .change(shared -> {
+                    RestoreRecord restore = RestoreRecord.in(shared);
+                    if (!restore.phase().isUndecided() || isRestoredBy(restore)) {
+                        throw Reason.CONFLICT.because(
+                                "RESTORE_NOT_STAGING",
+                                "No restore is being staged, so there is nothing to" + " cancel");
+                    }
+                    return restore.toChange(Phase.CANCELLED, Text.EMPTY);
+                });
     }
 
     RestoreStatus status() {
@@ -218,15 +211,14 @@ public final class RestoreAgent implements AutoCloseable {
     private NodeProgress progress(String id) {
         return staging.job()
                 .filter(job -> job.ticket.id().equals(id))
-                .map(
-                        job -> {
-                            Stage stage = job.stage;
-                            return new NodeProgress(
-                                    node.self(),
-                                    stage,
-                                    stage == Stage.READY ? 100 : job.percent,
-                                    job.failure);
-                        })
+                .map(job -> {
+                    Stage stage = job.stage;
+                    return new NodeProgress(
+                            node.self(),
+                            stage,
+                            stage == Stage.READY ? 100 : job.percent,
+                            job.failure);
+                })
                 .orElseGet(() -> new NodeProgress(node.self(), Stage.ABSENT, 0, Text.EMPTY));
     }
 
@@ -355,11 +347,10 @@ public final class RestoreAgent implements AutoCloseable {
     private void advance(RestoreRecord seen, Phase next, Text failure) {
         boolean[] isChanged = {false};
         node.shared()
-                .change(
-                        shared -> {
-                            isChanged[0] = RestoreRecord.in(shared).equals(seen);
-                            return isChanged[0] ? seen.toChange(next, failure) : Map.of();
-                        });
+                .change(shared -> {
+                    isChanged[0] = RestoreRecord.in(shared).equals(seen);
+                    return isChanged[0] ? seen.toChange(next, failure) : Map.of();
+                });
         if (isChanged[0] && next != Phase.STAGING) {
             node.guard()
                     .record(

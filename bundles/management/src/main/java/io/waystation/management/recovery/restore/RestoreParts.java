@@ -80,12 +80,11 @@ public record RestoreParts(
     BackupTarget target(@Nullable BackupTarget target) {
         return Optional.ofNullable(target)
                 .or(configuredTarget)
-                .orElseThrow(
-                        () ->
-                                Reason.INVALID.because(
-                                        "RESTORE_LOCATION_REQUIRED",
-                                        "This cluster has no backup schedule; give the location of"
-                                                + " the backups"));
+                .orElseThrow(() ->
+                        Reason.INVALID.because(
+                                "RESTORE_LOCATION_REQUIRED",
+                                "This cluster has no backup schedule; give the location of"
+                                        + " the backups"));
     }
 
     BackupCatalog catalog(BackupTarget target) {
@@ -94,11 +93,10 @@ public record RestoreParts(
 
     <T> T require(Dynamic<T> service) {
         return service.find()
-                .orElseThrow(
-                        () ->
-                                Reason.FAILED.because(
-                                        "RESTORE_NODE_STARTING",
-                                        "Node {0} is still starting; retry in a minute",
-                                        self()));
+                .orElseThrow(() ->
+                        Reason.FAILED.because(
+                                "RESTORE_NODE_STARTING",
+                                "Node {0} is still starting; retry in a minute",
+                                self()));
     }
 }

@@ -171,9 +171,8 @@ final class RestorePlanner {
                 (restore, name) -> {
                     Map<String, String> imported = new TreeMap<>(values);
                     restore.toChange(RestoreStatus.Phase.RESTARTED, Text.EMPTY)
-                            .forEach(
-                                    (key, value) ->
-                                            imported.put(SettingsBackup.INSTALLED + key, value));
+                            .forEach((key, value) ->
+                                    imported.put(SettingsBackup.INSTALLED + key, value));
                     return new StagingOrder(
                             restore,
                             List.copyOf(keys.keySet()),
@@ -288,14 +287,13 @@ final class RestorePlanner {
                 .limit(1)
                 .flatMap(each -> each.groups().stream())
                 .filter(copy -> !groups.contains(copy.name()))
-                .forEach(
-                        copy ->
-                                notes.add(
-                                        Text.of(
-                                                "RESTORE_GROUP_DELETED",
-                                                "Group {0} was deleted before the later backup, and"
-                                                        + " is not restored",
-                                                copy.name())));
+                .forEach(copy ->
+                        notes.add(
+                                Text.of(
+                                        "RESTORE_GROUP_DELETED",
+                                        "Group {0} was deleted before the later backup, and"
+                                                + " is not restored",
+                                        copy.name())));
     }
 
     private List<String> groupNames() {
@@ -308,10 +306,9 @@ final class RestorePlanner {
         for (String name : groupNames()) {
             former.group(name)
                     .map(ClusterState.Group::portOffset)
-                    .or(
-                            () ->
-                                    Optional.ofNullable(topology.groups().get(new GroupName(name)))
-                                            .map(GroupDefinition::portOffset))
+                    .or(() ->
+                            Optional.ofNullable(topology.groups().get(new GroupName(name)))
+                                    .map(GroupDefinition::portOffset))
                     .filter(layout::reserve)
                     .ifPresent(offset -> offsets.put(name, offset));
         }
@@ -429,21 +426,18 @@ final class RestorePlanner {
                             target.location()));
         }
         hosted.stream()
-                .filter(
-                        group ->
-                                !node.isStandalone()
-                                        && !condition.strategies().contains(group.strategy()))
-                .forEach(
-                        group ->
-                                obstacles.add(
-                                        Text.of(
-                                                "RESTORE_STRATEGY_MISSING",
-                                                "Node {0} cannot run strategy {1} for group {2}."
-                                                        + " Install its plugin; raft also needs"
-                                                        + " store.flush=sync",
-                                                name,
-                                                group.strategy(),
-                                                group.name())));
+                .filter(group ->
+                        !node.isStandalone() && !condition.strategies().contains(group.strategy()))
+                .forEach(group ->
+                        obstacles.add(
+                                Text.of(
+                                        "RESTORE_STRATEGY_MISSING",
+                                        "Node {0} cannot run strategy {1} for group {2}."
+                                                + " Install its plugin; raft also needs"
+                                                + " store.flush=sync",
+                                        name,
+                                        group.strategy(),
+                                        group.name())));
         return new RestorePreview.Space(name, needed, condition.freeBytes());
     }
 

@@ -109,15 +109,14 @@ record RestoreRecord(
                     case CANCELLED -> Status.cancelled(Text.EMPTY);
                 };
         return Optional.ofNullable(status)
-                .map(
-                        known ->
-                                Operation.observed(
-                                        "restore-" + number,
-                                        OperationType.RESTORE,
-                                        backup,
-                                        who,
-                                        startedMs,
-                                        known));
+                .map(known ->
+                        Operation.observed(
+                                "restore-" + number,
+                                OperationType.RESTORE,
+                                backup,
+                                who,
+                                startedMs,
+                                known));
     }
 
     private static String abbreviate(String text, int charsMax) {

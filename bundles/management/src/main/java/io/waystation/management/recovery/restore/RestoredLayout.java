@@ -75,16 +75,10 @@ final class RestoredLayout {
             NodeInfo next =
                     Collections.min(
                             left,
-                            Comparator.<NodeInfo>comparingLong(
-                                            node ->
-                                                    chosen.stream()
-                                                            .filter(
-                                                                    each ->
-                                                                            each.zone()
-                                                                                    .equals(
-                                                                                            node
-                                                                                                    .zone()))
-                                                            .count())
+                            Comparator.<NodeInfo>comparingLong(node ->
+                                            chosen.stream()
+                                                    .filter(each -> each.zone().equals(node.zone()))
+                                                    .count())
                                     .thenComparing(node -> load.getOrDefault(node.id().value(), 0))
                                     .thenComparing(NodeInfo::id));
             left.remove(next);

@@ -137,12 +137,11 @@ final class RestoredSettings {
         }
         // The restored controller starts empty, which would uninstall the optional plugins.
         select(current, DocumentType.OPTIONAL_PLUGIN.key())
-                .forEach(
-                        (key, value) -> {
-                            if (value.equals(OptionalPlugin.INSTALLED)) {
-                                values.put(SettingsBackup.INSTALLED + key, value);
-                            }
-                        });
+                .forEach((key, value) -> {
+                    if (value.equals(OptionalPlugin.INSTALLED)) {
+                        values.put(SettingsBackup.INSTALLED + key, value);
+                    }
+                });
         // They do not depend on whose accounts apply.
         values.putAll(select(saved.values(), DocumentType.BRIDGES.key()));
         if (BridgeSection.hasBridges(saved.values())) {
@@ -235,20 +234,18 @@ final class RestoredSettings {
     String tls(TlsAdmin current) {
         Optional<TlsPolicy> mode = restoredTlsMode(current);
         notes.add(
-                mode.map(
-                                each ->
-                                        Text.of(
-                                                "RESTORE_CA_REPLACED",
-                                                "The backup's CA replaces the current one, with TLS"
-                                                        + " mode {0}. Clients that trusted it keep"
-                                                        + " working",
-                                                each.label()))
-                        .orElseGet(
-                                () ->
-                                        Text.of(
-                                                "RESTORE_CA_KEPT",
-                                                "The current CA and TLS mode ({0}) stay",
-                                                current.status().mode())));
+                mode.map(each ->
+                                Text.of(
+                                        "RESTORE_CA_REPLACED",
+                                        "The backup's CA replaces the current one, with TLS"
+                                                + " mode {0}. Clients that trusted it keep"
+                                                + " working",
+                                        each.label()))
+                        .orElseGet(() ->
+                                Text.of(
+                                        "RESTORE_CA_KEPT",
+                                        "The current CA and TLS mode ({0}) stay",
+                                        current.status().mode())));
         return mode.isPresent() ? former.tls() : "";
     }
 
@@ -271,10 +268,8 @@ final class RestoredSettings {
         // A certificate is valid only for the host that it was issued to.
         former.node(node.id().value())
                 .filter(member -> !keepsAccounts && member.host().equals(node.endpoints().host()))
-                .ifPresent(
-                        member ->
-                                files.putAll(
-                                        select(member.files(), NodeFiles.CONSOLE_CERTIFICATE)));
+                .ifPresent(member ->
+                        files.putAll(select(member.files(), NodeFiles.CONSOLE_CERTIFICATE)));
         if (!files.isEmpty()) {
             notes.add(
                     Text.of(
@@ -294,16 +289,14 @@ final class RestoredSettings {
     List<String> members(String group) {
         return former.group(group)
                 .map(ClusterState.Group::members)
-                .orElseGet(
-                        () ->
-                                Configuration.nodes(
-                                                saved.configuration(),
-                                                Configuration.key(
-                                                        new GroupName(group),
-                                                        Configuration.MEMBERS))
-                                        .stream()
-                                        .map(NodeId::value)
-                                        .toList());
+                .orElseGet(() ->
+                        Configuration.nodes(
+                                        saved.configuration(),
+                                        Configuration.key(
+                                                new GroupName(group), Configuration.MEMBERS))
+                                .stream()
+                                .map(NodeId::value)
+                                .toList());
     }
 
     /** Returns the groups that the cluster had when it was backed up, as far as they are known. */
@@ -335,13 +328,12 @@ final class RestoredSettings {
         options.remove(Configuration.MEMBERS);
         options.computeIfPresent("strategy", (_, _) -> group.strategy());
         formerDefaults(group.name())
-                .forEach(
-                        (option, value) -> {
-                            if (!defaults.stream().allMatch(each -> value.equals(each.get(option)))
-                                    && isValid(option, value)) {
-                                options.putIfAbsent(option, value);
-                            }
-                        });
+                .forEach((option, value) -> {
+                    if (!defaults.stream().allMatch(each -> value.equals(each.get(option)))
+                            && isValid(option, value)) {
+                        options.putIfAbsent(option, value);
+                    }
+                });
         String minInSync =
                 options.getOrDefault(
                         "minInSync", defaults.getFirst().getOrDefault("minInSync", "1"));
@@ -379,17 +371,15 @@ final class RestoredSettings {
                 .map(ClusterState.Member::groupDefaults)
                 .filter(each -> !each.isEmpty())
                 .findFirst()
-                .or(
-                        () ->
-                                former.nodes().stream()
-                                        .map(ClusterState.Member::groupDefaults)
-                                        .filter(each -> !each.isEmpty())
-                                        .findFirst())
-                .orElseGet(
-                        () ->
-                                saved.nodeSettings().isEmpty()
-                                        ? Map.of()
-                                        : GroupDefaults.ofFile(saved.nodeSettings()));
+                .or(() ->
+                        former.nodes().stream()
+                                .map(ClusterState.Member::groupDefaults)
+                                .filter(each -> !each.isEmpty())
+                                .findFirst())
+                .orElseGet(() ->
+                        saved.nodeSettings().isEmpty()
+                                ? Map.of()
+                                : GroupDefaults.ofFile(saved.nodeSettings()));
     }
 
     /** Notes where a standalone node's retention differs, because it has no group options. */
@@ -403,18 +393,17 @@ final class RestoredSettings {
                 new Configuration(saved.configuration(), List.of())
                         .groupOptions(new GroupName(group)));
         select(options, "retention")
-                .forEach(
-                        (option, value) -> {
-                            if (!value.equals(defaults.get(option))) {
-                                notes.add(
-                                        Text.of(
-                                                "RESTORE_RETENTION_DIFFERS",
-                                                "This node's settings give {0}={1}, but the backup"
-                                                        + " had {2}",
-                                                option,
-                                                defaults.get(option),
-                                                value));
-                            }
-                        });
+                .forEach((option, value) -> {
+                    if (!value.equals(defaults.get(option))) {
+                        notes.add(
+                                Text.of(
+                                        "RESTORE_RETENTION_DIFFERS",
+                                        "This node's settings give {0}={1}, but the backup"
+                                                + " had {2}",
+                                        option,
+                                        defaults.get(option),
+                                        value));
+                    }
+                });
     }
 }

@@ -132,15 +132,14 @@ final class TopicCopy {
             advancedNs = System.nanoTime();
             while (remaining(queues) > 0) {
                 reportIfDue();
-                persist(
-                        () -> {
-                            if (mayHaveSendsInFlight) {
-                                putTopic(host, queues.size(), isOrdered);
-                            }
-                            mayHaveSendsInFlight = true;
-                            advance(queues, threads);
-                            mayHaveSendsInFlight = false;
-                        });
+                persist(() -> {
+                    if (mayHaveSendsInFlight) {
+                        putTopic(host, queues.size(), isOrdered);
+                    }
+                    mayHaveSendsInFlight = true;
+                    advance(queues, threads);
+                    mayHaveSendsInFlight = false;
+                });
             }
             bufferedBytes = 0;
         }
@@ -190,10 +189,8 @@ final class TopicCopy {
                             queues.stream()
                                     .filter(queue -> queue.remaining() > 0)
                                     .limit(QUEUES_AT_ONCE)
-                                    .map(
-                                            queue ->
-                                                    CompletableFuture.runAsync(
-                                                            queue::advance, threads))
+                                    .map(queue ->
+                                            CompletableFuture.runAsync(queue::advance, threads))
                                     .toArray(CompletableFuture<?>[]::new))
                     .join();
         } catch (CompletionException e) {

@@ -147,12 +147,11 @@ public final class TopicRestoreJob implements Job {
         return Stream.concat(
                 input.groups().stream()
                         .filter(group -> backup.group(group).isEmpty())
-                        .map(
-                                group ->
-                                        Text.of(
-                                                "TOPIC_RESTORE_WITHOUT_GROUP",
-                                                "Group {0} is not in this backup",
-                                                group)),
+                        .map(group ->
+                                Text.of(
+                                        "TOPIC_RESTORE_WITHOUT_GROUP",
+                                        "Group {0} is not in this backup",
+                                        group)),
                 backup.warnings().stream());
     }
 

@@ -19,11 +19,10 @@ final class Addresses {
     /** Adds the default link port to each address in a list that has no port. */
     static String withPorts(String list) {
         return split(list).stream()
-                .map(
-                        entry ->
-                                entry.contains(":") && !entry.endsWith("]")
-                                        ? entry
-                                        : entry + ":" + DEFAULT_PORT)
+                .map(entry ->
+                        entry.contains(":") && !entry.endsWith("]")
+                                ? entry
+                                : entry + ":" + DEFAULT_PORT)
                 .collect(Collectors.joining(","));
     }
 

@@ -46,12 +46,9 @@ final class ChangeDriver {
                 && !change.isDone()
                 && exchange.waitingFor(view).isEmpty()
                 && haveEarlierLeasesExpired(view.ledger())) {
-            SiteLedger unused =
-                    local.update(
-                            site ->
-                                    site.change().equals(change)
-                                            ? site.adopt(change.advance())
-                                            : site);
+            SiteLedger _ =
+                    local.update(site ->
+                            site.change().equals(change) ? site.adopt(change.advance()) : site);
         }
         return view;
     }
@@ -82,21 +79,18 @@ final class ChangeDriver {
             try {
                 ledger.configuration()
                         .witness()
-                        .ifPresent(
-                                address ->
-                                        exchange.retire(
-                                                new SiteLedger.Retirement(
-                                                        address, Long.MAX_VALUE)));
+                        .ifPresent(address ->
+                                exchange.retire(
+                                        new SiteLedger.Retirement(address, Long.MAX_VALUE)));
             } catch (ManagementException e) {
                 LOG.info("The witness did not confirm the end of the pairing: {}", e.getMessage());
             }
         }
-        SiteLedger unused =
-                local.update(
-                        site ->
-                                site.change().isSameAs(change)
-                                        ? new SiteLedger(site.configuration().unpaired())
-                                        : site);
+        SiteLedger _ =
+                local.update(site ->
+                        site.change().isSameAs(change)
+                                ? new SiteLedger(site.configuration().unpaired())
+                                : site);
         if (!change.site().equals(ledger.site())) {
             local.audit().accept(new Change("site " + change.site(), "paired", "unpaired"));
         }

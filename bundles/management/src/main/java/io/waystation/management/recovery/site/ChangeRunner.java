@@ -88,7 +88,7 @@ record ChangeRunner(LocalSite local, SiteExchange exchange) {
                     "Sites can be changed at run time once the upgrade is finalized. Run"
                             + " 'waystation cluster finalize-upgrade', first at the mirror");
         }
-        SiteLedger unused = requireLink(local.refresh());
+        SiteLedger _ = requireLink(local.refresh());
         return exchange.exchange();
     }
 

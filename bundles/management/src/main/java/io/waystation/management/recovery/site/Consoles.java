@@ -97,10 +97,9 @@ public final class Consoles {
 
     private List<Console> read(String node) {
         return local.state(node, 0)
-                .map(
-                        state ->
-                                Stream.ofNullable(state.console())
-                                        .map(url -> Console.of(node, "", url, state.address())))
+                .map(state ->
+                        Stream.ofNullable(state.console())
+                                .map(url -> Console.of(node, "", url, state.address())))
                 .orElseGet(() -> ofCluster.stream().filter(known -> known.node.equals(node)))
                 .toList();
     }
@@ -113,21 +112,17 @@ public final class Consoles {
         new SiteExchange(local)
                 .exchange()
                 .other()
-                .ifPresent(
-                        report -> {
-                            List<Console> consoles = new ArrayList<>();
-                            Objects.requireNonNullElse(report.consoles(), Map.<String, String>of())
-                                    .forEach(
-                                            (node, url) ->
-                                                    consoles.add(
-                                                            Console.of(
-                                                                    node,
-                                                                    report.site(),
-                                                                    url,
-                                                                    report.nodes()
-                                                                            .getOrDefault(
-                                                                                    node, ""))));
-                            ofOtherSite = List.copyOf(consoles);
-                        });
+                .ifPresent(report -> {
+                    List<Console> consoles = new ArrayList<>();
+                    Objects.requireNonNullElse(report.consoles(), Map.<String, String>of())
+                            .forEach((node, url) ->
+                                    consoles.add(
+                                            Console.of(
+                                                    node,
+                                                    report.site(),
+                                                    url,
+                                                    report.nodes().getOrDefault(node, ""))));
+                    ofOtherSite = List.copyOf(consoles);
+                });
     }
 }

@@ -38,7 +38,7 @@ record FilePairing(LocalSite local, Supplier<List<String>> knownGroups) {
                         groups,
                         witness,
                         local.newKey().pem());
-        SitePairing.JoinedSite unused = configure(site, token);
+        SitePairing.JoinedSite _ = configure(site, token);
         return token.encode();
     }
 
@@ -99,11 +99,10 @@ record FilePairing(LocalSite local, Supplier<List<String>> knownGroups) {
                         .sorted()
                         .map(node -> local.calls().call(node, LinkSetup.DESCRIBE, site))
                         .toList();
-        all.forEach(
-                node ->
-                        require(
-                                node.site().isEmpty() || node.site().equals(site),
-                                Rejection.SITE_NAME_FIXED.text(node.site())));
+        all.forEach(node ->
+                require(
+                        node.site().isEmpty() || node.site().equals(site),
+                        Rejection.SITE_NAME_FIXED.text(node.site())));
         return all;
     }
 
@@ -113,7 +112,7 @@ record FilePairing(LocalSite local, Supplier<List<String>> knownGroups) {
             TokenCipher.Sealed sealed =
                     TokenCipher.seal(
                             token.encode(), local.calls().call(node, LinkSetup.PUBLIC_KEY, site));
-            LinkSetup.Description unused =
+            LinkSetup.Description _ =
                     local.calls()
                             .call(
                                     node,

@@ -64,18 +64,17 @@ public final class FormerCopies {
         }
         List<SitePlan.Step> steps = new ArrayList<>();
         List<Text> obstacles = new ArrayList<>();
-        primaries.forEach(
-                (name, primary) -> {
-                    steps.add(SitePlan.Kind.PROMOTE_COPY.with(name, primary));
-                    if (!masters.containsKey(name)) {
-                        obstacles.add(
-                                Text.of(
-                                        "PROMOTION_NO_MASTER",
-                                        "Group {0} has no master at this site. See 'waystation"
-                                                + " cluster status'",
-                                        name));
-                    }
-                });
+        primaries.forEach((name, primary) -> {
+            steps.add(SitePlan.Kind.PROMOTE_COPY.with(name, primary));
+            if (!masters.containsKey(name)) {
+                obstacles.add(
+                        Text.of(
+                                "PROMOTION_NO_MASTER",
+                                "Group {0} has no master at this site. See 'waystation"
+                                        + " cluster status'",
+                                name));
+            }
+        });
         if (steps.isEmpty()) {
             obstacles.add(
                     Text.of(
@@ -108,10 +107,8 @@ public final class FormerCopies {
                     detach(
                             replicas(groups, group).stream()
                                     .findFirst()
-                                    .orElseThrow(
-                                            () ->
-                                                    ManagementException.notFound(
-                                                            "broker group", group)));
+                                    .orElseThrow(() ->
+                                            ManagementException.notFound("broker group", group)));
                     return group;
                 });
     }
@@ -125,22 +122,19 @@ public final class FormerCopies {
 
     private static Optional<Copy> describe(SiteGroup replica) {
         return replica.status()
-                .filter(
-                        status ->
-                                status.role() != SiteRole.PRIMARY
-                                        && status.role() != SiteRole.UNLINKED)
-                .map(
-                        status ->
-                                new Copy(
-                                        replica.name().value(),
-                                        status.epoch().primary(),
-                                        status.isMaster()));
+                .filter(status ->
+                        status.role() != SiteRole.PRIMARY && status.role() != SiteRole.UNLINKED)
+                .map(status ->
+                        new Copy(
+                                replica.name().value(),
+                                status.epoch().primary(),
+                                status.isMaster()));
     }
 
     private static void detach(SiteGroup replica) {
         try {
             SiteAuthority authority = LocalSite.translate(replica::authority);
-            LogPoint unused =
+            LogPoint _ =
                     authority
                             .detach()
                             .thenCompose(_ -> authority.awaitWritable())
@@ -170,10 +164,9 @@ public final class FormerCopies {
         if (stopsBridges) {
             shared.change(now -> BridgeSection.stopped(now.values()));
         }
-        masters.forEach(
-                (group, node) -> {
-                    String unused = calls.call(node, DETACH, group);
-                });
+        masters.forEach((group, node) -> {
+            String _ = calls.call(node, DETACH, group);
+        });
         return checked;
     }
 }

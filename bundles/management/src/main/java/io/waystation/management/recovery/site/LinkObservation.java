@@ -24,9 +24,7 @@ public record LinkObservation(String site, List<Sites.Link> links, List<Sites.Si
         return links.stream()
                         .anyMatch(link -> link.group().equals(group) && link.mirror().equals(site))
                 && nodes.stream()
-                        .noneMatch(
-                                node ->
-                                        !node.site().equals(site)
-                                                && node.masterOf().contains(group));
+                        .noneMatch(node ->
+                                !node.site().equals(site) && node.masterOf().contains(group));
     }
 }

@@ -90,7 +90,7 @@ public record LinkSetup(LocalSettings settings, Path data) {
         try {
             // Write the settings before the link's key, so that an existing key is left untouched
             // if the settings are invalid.
-            Map<String, String> unused = settings.change(changes);
+            Map<String, String> _ = settings.change(changes);
             String password = SecretFile.random();
             SecretFile.write(data.resolveSibling(PASSWORD_FILE), password + "\n");
             DurableFiles.replace(

@@ -84,7 +84,7 @@ public record LocalSite(
                 NODE_STATE,
                 wanted -> {
                     if (configurations.status().appliedRevision() < wanted) {
-                        var unused = translate(configurations::refresh);
+                        var _ = translate(configurations::refresh);
                     }
                     SiteConfigurations.Status status = configurations.status();
                     return new NodeState(
@@ -174,14 +174,11 @@ public record LocalSite(
         }
         SiteConfiguration before = ledger().configuration();
         SiteLedger merged =
-                updateIfNeeded(
-                        own ->
-                                own.configuration().isPaired()
-                                                && own.configuration()
-                                                        .pairingId()
-                                                        .equals(other.pairingId())
-                                        ? own.merge(other)
-                                        : own);
+                updateIfNeeded(own ->
+                        own.configuration().isPaired()
+                                        && own.configuration().pairingId().equals(other.pairingId())
+                                ? own.merge(other)
+                                : own);
         SiteConfiguration after = merged.configuration();
         List<String> changes = new ArrayList<>();
         SiteConfiguration.KEYS.stream()
@@ -209,18 +206,15 @@ public record LocalSite(
             if (state.filter(each -> each.revision >= configuration.revision()).isEmpty()) {
                 lagging.add(node);
             }
-            state.ifPresent(
-                    each -> {
-                        addresses.put(node, each.address);
-                        if (each.console != null) {
-                            consoles.put(node, each.console);
-                        }
-                        each.problems.forEach(
-                                text ->
-                                        problems.add(
-                                                "Node %s of site %s: %s"
-                                                        .formatted(node, ledger.site(), text)));
-                    });
+            state.ifPresent(each -> {
+                addresses.put(node, each.address);
+                if (each.console != null) {
+                    consoles.put(node, each.console);
+                }
+                each.problems.forEach(text ->
+                        problems.add(
+                                "Node %s of site %s: %s".formatted(node, ledger.site(), text)));
+            });
         }
         String issuers = issuers();
         if (issuers.length() > ISSUERS_CHARS_MAX) {
@@ -326,19 +320,17 @@ public record LocalSite(
     SiteMessenger messenger() {
         return parts.messenger
                 .find()
-                .orElseThrow(
-                        () ->
-                                Reason.INVALID.because(
-                                        "LINK_PLUGIN_STOPPED",
-                                        "The dr-link plugin does not run on this node. Start it on"
-                                                + " all nodes"));
+                .orElseThrow(() ->
+                        Reason.INVALID.because(
+                                "LINK_PLUGIN_STOPPED",
+                                "The dr-link plugin does not run on this node. Start it on"
+                                        + " all nodes"));
     }
 
     TlsIdentity newKey() {
-        return translate(
-                () ->
-                        new CertificateIssuer(data)
-                                .selfSigned("dr-link-" + UUID.randomUUID(), List.of(), KEY_DAYS));
+        return translate(() ->
+                new CertificateIssuer(data)
+                        .selfSigned("dr-link-" + UUID.randomUUID(), List.of(), KEY_DAYS));
     }
 
     private SiteConfigurations configurations() {

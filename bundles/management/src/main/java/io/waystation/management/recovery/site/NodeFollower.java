@@ -24,26 +24,20 @@ record NodeFollower(LocalSite local) {
         }
         removal(ledger)
                 .or(() -> addition(ledger, view.own()))
-                .ifPresent(
-                        values -> {
-                            SiteChange last = view.ledger().change();
-                            SiteChange next =
-                                    last.propose(ledger.site(), SiteChange.Kind.NODE, values);
-                            if (local.update(
-                                            site ->
-                                                    site.change().equals(last)
-                                                            ? withMembers(site).adopt(next)
-                                                            : site)
-                                    .change()
-                                    .equals(next)) {
-                                local.audit()
-                                        .accept(
-                                                new Change(
-                                                        "site " + ledger.site(),
-                                                        "",
-                                                        next.toString()));
-                            }
-                        });
+                .ifPresent(values -> {
+                    SiteChange last = view.ledger().change();
+                    SiteChange next = last.propose(ledger.site(), SiteChange.Kind.NODE, values);
+                    if (local.update(
+                                    site ->
+                                            site.change().equals(last)
+                                                    ? withMembers(site).adopt(next)
+                                                    : site)
+                            .change()
+                            .equals(next)) {
+                        local.audit()
+                                .accept(new Change("site " + ledger.site(), "", next.toString()));
+                    }
+                });
     }
 
     /** The ids are stored, because a node can no longer tell its id when it is to be removed. */
@@ -72,29 +66,25 @@ record NodeFollower(LocalSite local) {
                 .filter(member -> members.containsKey(member) && addresses(ledger).size() > 1)
                 .sorted()
                 .findFirst()
-                .map(
-                        member ->
-                                Map.of(
-                                        SiteChange.MEMBER,
-                                        member,
-                                        SiteChange.REMOVE,
-                                        Objects.requireNonNull(members.get(member))));
+                .map(member ->
+                        Map.of(
+                                SiteChange.MEMBER,
+                                member,
+                                SiteChange.REMOVE,
+                                Objects.requireNonNull(members.get(member))));
     }
 
     private static Optional<Map<String, String>> addition(SiteLedger ledger, SiteReport own) {
         // An address that has never responded may belong to the node, which would then vote twice.
         boolean areAllKnown =
                 addresses(ledger).stream()
-                        .allMatch(
-                                address ->
-                                        ledger.members()
-                                                .containsValue(ledger.site() + "@" + address));
+                        .allMatch(address ->
+                                ledger.members().containsValue(ledger.site() + "@" + address));
         return own.nodes().entrySet().stream()
-                .filter(
-                        node ->
-                                areAllKnown
-                                        && !ledger.members()
-                                                .containsKey(ledger.site() + "/" + node.getKey()))
+                .filter(node ->
+                        areAllKnown
+                                && !ledger.members()
+                                        .containsKey(ledger.site() + "/" + node.getKey()))
                 .filter(node -> !addresses(ledger).contains(node.getValue()))
                 .findFirst()
                 .map(node -> Map.of(SiteChange.ADD, ledger.site() + "@" + node.getValue()));

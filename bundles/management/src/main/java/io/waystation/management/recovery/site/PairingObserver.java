@@ -61,16 +61,15 @@ record PairingObserver(LocalSite local) {
         steps.add(new Step(Kind.SETTINGS, ledger.site(), Status.WAITING, Text.EMPTY));
         ledger.change()
                 .newWitness()
-                .ifPresent(
-                        address ->
-                                steps.add(
-                                        new Step(
-                                                Kind.WITNESS,
-                                                address,
-                                                Status.WAITING,
-                                                Text.of(
-                                                        "PAIRING_AWAITS_WITNESS",
-                                                        "Enter the token at the witness"))));
+                .ifPresent(address ->
+                        steps.add(
+                                new Step(
+                                        Kind.WITNESS,
+                                        address,
+                                        Status.WAITING,
+                                        Text.of(
+                                                "PAIRING_AWAITS_WITNESS",
+                                                "Enter the token at the witness"))));
         return steps;
     }
 
@@ -218,16 +217,15 @@ record PairingObserver(LocalSite local) {
         return view.ledger()
                 .configuration()
                 .witness()
-                .map(
-                        address ->
-                                new Step(
-                                        Kind.WITNESS,
-                                        address,
-                                        responds ? Status.DONE : Status.BLOCKED,
-                                        responds
-                                                ? Text.EMPTY
-                                                : Text.of(
-                                                        "WITNESS_NO_RESPONSE",
-                                                        "The witness does not respond")));
+                .map(address ->
+                        new Step(
+                                Kind.WITNESS,
+                                address,
+                                responds ? Status.DONE : Status.BLOCKED,
+                                responds
+                                        ? Text.EMPTY
+                                        : Text.of(
+                                                "WITNESS_NO_RESPONSE",
+                                                "The witness does not respond")));
     }
 }

@@ -45,7 +45,7 @@ public record PairingToken(
                                                 .decode(compact.substring(PREFIX.length())),
                                         PairingToken.class);
                 if (token != null) {
-                    TlsIdentity unused = TlsIdentity.parse(token.key);
+                    TlsIdentity _ = TlsIdentity.parse(token.key);
                     return token;
                 }
             } catch (IOException | IllegalArgumentException | WaystationException e) {

@@ -19,10 +19,8 @@ record Separation(LocalSite local, SiteExchange.View view) {
     static List<Step> effects(LocalSite local, SiteLedger ledger, String group) {
         String primary =
                 local.links().stream()
-                        .filter(
-                                link ->
-                                        link.group().value().equals(group)
-                                                && !link.primary().isEmpty())
+                        .filter(link ->
+                                link.group().value().equals(group) && !link.primary().isEmpty())
                         .map(DisasterRecovery.LinkState::primary)
                         .findFirst()
                         .orElse(ledger.configuration().primary());
@@ -61,13 +59,11 @@ record Separation(LocalSite local, SiteExchange.View view) {
         SiteChange change = view.ledger().change();
         if (isMutual() && !change.isDone() && change.kind() != SiteChange.Kind.UNPAIR) {
             view.obstacle()
-                    .ifPresent(
-                            obstacle ->
-                                    obstacles.add(
-                                            Text.concat(
-                                                    obstacle,
-                                                    ", or cancel it with 'waystation dr"
-                                                            + " cancel'")));
+                    .ifPresent(obstacle ->
+                            obstacles.add(
+                                    Text.concat(
+                                            obstacle,
+                                            ", or cancel it with 'waystation dr" + " cancel'")));
         }
         if (view.isRefused() && !force) {
             obstacles.add(Text.concat(view.failure(), ", or add --force to unpair only this site"));
@@ -97,11 +93,8 @@ record Separation(LocalSite local, SiteExchange.View view) {
             // Without a lease, this site cannot rule out that the other site has taken over.
             boolean isWritable =
                     local.link()
-                            .filter(
-                                    running ->
-                                            running.previewFailover(link.group(), site)
-                                                            .lostMessages()
-                                                    == 0)
+                            .filter(running ->
+                                    running.previewFailover(link.group(), site).lostMessages() == 0)
                             .isPresent();
             return isWritable || configuration().witness().isEmpty()
                     ? Optional.empty()
@@ -170,11 +163,10 @@ record Separation(LocalSite local, SiteExchange.View view) {
     Map<String, String> waivers() {
         return local.links().stream()
                 .map(DisasterRecovery.LinkState::group)
-                .filter(
-                        group ->
-                                configuration().mode(group) == SiteConfiguration.Mode.SYNC
-                                        && configuration().mirrorLoss(group)
-                                                == SiteConfiguration.MirrorLoss.REFUSE)
+                .filter(group ->
+                        configuration().mode(group) == SiteConfiguration.Mode.SYNC
+                                && configuration().mirrorLoss(group)
+                                        == SiteConfiguration.MirrorLoss.REFUSE)
                 .collect(
                         Collectors.toMap(
                                 group -> SiteConfiguration.MIRROR_LOSS + "." + group,

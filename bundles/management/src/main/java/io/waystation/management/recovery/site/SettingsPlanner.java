@@ -88,32 +88,30 @@ final class SettingsPlanner {
                 !input.isEmpty(),
                 Text.of("SITE_SETTINGS_EMPTY", "Name at least one setting, such as mode=sync"));
         Map<String, String> values = new TreeMap<>();
-        input.forEach(
-                (name, text) -> {
-                    String key = name.startsWith("dr.") ? name : "dr." + name;
-                    require(
-                            !key.equals(SiteConfiguration.SITE),
-                            Text.of(
-                                    "SITE_RENAME",
-                                    "A site's name cannot change, because the groups' logs refer to"
-                                            + " it"));
-                    require(
-                            group.isEmpty() || OVERRIDES.containsValue(key),
-                            Text.of(
-                                    "SITE_SETTING_SCOPE",
-                                    "{0} applies to all groups. Only mode and mirrorLoss can be set"
-                                            + " for one group",
-                                    key));
-                    boolean hasAddresses =
-                            key.equals(SiteConfiguration.WITNESS)
-                                    || key.equals(SiteConfiguration.NODES);
-                    require(
-                            values.put(
-                                            group.isEmpty() ? key : key + "." + group,
-                                            hasAddresses ? Addresses.withPorts(text) : text)
-                                    == null,
-                            Text.of("SITE_SETTING_REPEATED", "{0} is given twice", key));
-                });
+        input.forEach((name, text) -> {
+            String key = name.startsWith("dr.") ? name : "dr." + name;
+            require(
+                    !key.equals(SiteConfiguration.SITE),
+                    Text.of(
+                            "SITE_RENAME",
+                            "A site's name cannot change, because the groups' logs refer to"
+                                    + " it"));
+            require(
+                    group.isEmpty() || OVERRIDES.containsValue(key),
+                    Text.of(
+                            "SITE_SETTING_SCOPE",
+                            "{0} applies to all groups. Only mode and mirrorLoss can be set"
+                                    + " for one group",
+                            key));
+            boolean hasAddresses =
+                    key.equals(SiteConfiguration.WITNESS) || key.equals(SiteConfiguration.NODES);
+            require(
+                    values.put(
+                                    group.isEmpty() ? key : key + "." + group,
+                                    hasAddresses ? Addresses.withPorts(text) : text)
+                            == null,
+                    Text.of("SITE_SETTING_REPEATED", "{0} is given twice", key));
+        });
         return values;
     }
 
@@ -173,11 +171,8 @@ final class SettingsPlanner {
             boolean differsThere =
                     named.contains(key)
                             && view.other()
-                                    .filter(
-                                            other ->
-                                                    !other.settings()
-                                                            .getOrDefault(key, "")
-                                                            .equals(to))
+                                    .filter(other ->
+                                            !other.settings().getOrDefault(key, "").equals(to))
                                     .isPresent();
             if (!from.equals(to) || differsThere) {
                 stepped.put(key, to);
@@ -208,20 +203,17 @@ final class SettingsPlanner {
                         .orElseGet(Kind.MANUAL_FAILOVER::with));
         before.witness().ifPresent(address -> steps.add(Kind.RETIRE_WITNESS.with(address)));
         after.witness()
-                .filter(
-                        address ->
-                                after.sites().values().stream()
-                                        .anyMatch(nodes -> nodes.contains(address)))
-                .ifPresent(
-                        address ->
-                                obstacles.add(
-                                        Text.of(
-                                                        "WITNESS_IN_SITE",
-                                                        "{0} is a node of a site. The witness must"
-                                                                + " be a standalone node in a third"
-                                                                + " location",
-                                                        address)
-                                                .at("witness")));
+                .filter(address ->
+                        after.sites().values().stream().anyMatch(nodes -> nodes.contains(address)))
+                .ifPresent(address ->
+                        obstacles.add(
+                                Text.of(
+                                                "WITNESS_IN_SITE",
+                                                "{0} is a node of a site. The witness must"
+                                                        + " be a standalone node in a third"
+                                                        + " location",
+                                                address)
+                                        .at("witness")));
     }
 
     private void planGroups(SiteReport other) {
@@ -279,12 +271,11 @@ final class SettingsPlanner {
         removed.forEach(node -> stepped.put(SiteChange.REMOVE, node));
         view.ledger()
                 .members()
-                .forEach(
-                        (member, node) -> {
-                            if (removed.contains(node)) {
-                                stepped.put(SiteChange.MEMBER, member);
-                            }
-                        });
+                .forEach((member, node) -> {
+                    if (removed.contains(node)) {
+                        stepped.put(SiteChange.MEMBER, member);
+                    }
+                });
         steps.add(
                 Kind.SET.with(
                         SiteConfiguration.NODES, String.join(",", old), String.join(",", next)));
@@ -293,14 +284,13 @@ final class SettingsPlanner {
     private void requireAllLinked() {
         local.links().stream()
                 .filter(link -> link.epoch() == 0 && after.links(link.group()))
-                .forEach(
-                        link ->
-                                obstacles.add(
-                                        Text.of(
-                                                "SITE_PRIMARY_FIXED",
-                                                "Group {0} is not linked yet, so dr.primary cannot"
-                                                        + " change. See 'waystation dr status'",
-                                                link.group())));
+                .forEach(link ->
+                        obstacles.add(
+                                Text.of(
+                                        "SITE_PRIMARY_FIXED",
+                                        "Group {0} is not linked yet, so dr.primary cannot"
+                                                + " change. See 'waystation dr status'",
+                                        link.group())));
     }
 
     private void requireGroup(String group) {

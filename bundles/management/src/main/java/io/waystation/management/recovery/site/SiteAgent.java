@@ -52,18 +52,17 @@ public final class SiteAgent implements SiteMessageHandler {
     public void stepChange() {
         SiteLedger ledger = local.ledger();
         if (ledger.has(Entry.RETIRED)) {
-            SiteLedger unused =
-                    local.update(
-                            witness ->
-                                    witness.has(Entry.RETIRED)
-                                            ? new SiteLedger(witness.configuration().unpaired())
-                                            : witness);
+            SiteLedger _ =
+                    local.update(witness ->
+                            witness.has(Entry.RETIRED)
+                                    ? new SiteLedger(witness.configuration().unpaired())
+                                    : witness);
         } else if (ledger.configuration().isPaired()
                 && (!ledger.change().isDone()
                         || ledger.change().kind() == SiteChange.Kind.UNPAIR
                         || ledger.has(Entry.UNCONFIRMED))
                 && local.isFirstReachableNode()) {
-            SiteExchange.View unused = driver.step();
+            SiteExchange.View _ = driver.step();
         }
     }
 
@@ -83,37 +82,28 @@ public final class SiteAgent implements SiteMessageHandler {
         // A former witness is needed until all nodes have dropped it.
         if (ledger.change().isDone()) {
             ledger.get(Entry.RETIREMENT, SiteLedger.Retirement.class)
-                    .ifPresent(
-                            witness -> {
-                                exchange.retire(witness);
-                                SiteLedger unused =
-                                        local.update(
-                                                site ->
-                                                        site.get(
-                                                                                Entry.RETIREMENT,
-                                                                                SiteLedger
-                                                                                        .Retirement
-                                                                                        .class)
-                                                                        .equals(
-                                                                                Optional.of(
-                                                                                        witness))
-                                                                ? site.without(Entry.RETIREMENT)
-                                                                : site);
-                            });
+                    .ifPresent(witness -> {
+                        exchange.retire(witness);
+                        SiteLedger _ =
+                                local.update(site ->
+                                        site.get(Entry.RETIREMENT, SiteLedger.Retirement.class)
+                                                        .equals(Optional.of(witness))
+                                                ? site.without(Entry.RETIREMENT)
+                                                : site);
+                    });
         }
     }
 
     private void storeIssuers(SiteReport other) {
-        SiteLedger unused =
-                local.updateIfNeeded(
-                        site ->
-                                site.configuration().isPaired()
-                                                && site.configuration()
-                                                        .pairingId()
-                                                        .equals(other.pairingId())
-                                                && !site.issuers().equals(other.issuers())
-                                        ? site.withIssuers(other.issuers())
-                                        : site);
+        SiteLedger _ =
+                local.updateIfNeeded(site ->
+                        site.configuration().isPaired()
+                                        && site.configuration()
+                                                .pairingId()
+                                                .equals(other.pairingId())
+                                        && !site.issuers().equals(other.issuers())
+                                ? site.withIssuers(other.issuers())
+                                : site);
     }
 
     private void createGroups(SiteExchange.View view, SiteReport other) {
@@ -135,12 +125,11 @@ public final class SiteAgent implements SiteMessageHandler {
                         group, SiteGaps.notCreated(own.site(), group, e.getMessage()).toString());
             }
         }
-        SiteLedger unused =
-                local.updateIfNeeded(
-                        site ->
-                                site.configuration().isPaired()
-                                        ? site.withTexts(Entry.GROUP_PROBLEMS, problems)
-                                        : site);
+        SiteLedger _ =
+                local.updateIfNeeded(site ->
+                        site.configuration().isPaired()
+                                ? site.withTexts(Entry.GROUP_PROBLEMS, problems)
+                                : site);
     }
 
     /** Returns whether a running node has not applied the configuration yet. */

@@ -157,13 +157,12 @@ public final class SiteChanges {
                     Optional<SiteChange> change = planner.change();
                     change.ifPresent(next -> runner.propose(view, next));
                     if (!planner.immediate().isEmpty()) {
-                        SiteLedger unused =
-                                local.update(
-                                        site ->
-                                                ChangeRunner.requireLink(site)
-                                                        .stamp(
-                                                                planner.immediate(),
-                                                                System.currentTimeMillis()));
+                        SiteLedger _ =
+                                local.update(site ->
+                                        ChangeRunner.requireLink(site)
+                                                .stamp(
+                                                        planner.immediate(),
+                                                        System.currentTimeMillis()));
                     }
                     boolean needsToken =
                             plan.steps().stream()
@@ -198,12 +197,11 @@ public final class SiteChanges {
                                 "No change is in progress. To undo a setting, set it again");
                     }
                     if (change.site().equals(ledger.site())) {
-                        SiteLedger unused =
-                                local.update(
-                                        site ->
-                                                site.change().isSameAs(change)
-                                                        ? SiteResponder.cancel(site)
-                                                        : site);
+                        SiteLedger _ =
+                                local.update(site ->
+                                        site.change().isSameAs(change)
+                                                ? SiteResponder.cancel(site)
+                                                : site);
                         SiteExchange.View unusedView = exchange.exchange();
                         return;
                     }
@@ -252,13 +250,12 @@ public final class SiteChanges {
                         .configuration()
                         .witness()
                         .filter(_ -> !local.reaches(SiteConfiguration.WITNESS_SITE))
-                        .map(
-                                address ->
-                                        Text.of(
-                                                "WITNESS_NEEDS_KEY",
-                                                "The witness at {0} needs the new key, but does not"
-                                                        + " respond. Start or remove it",
-                                                address));
+                        .map(address ->
+                                Text.of(
+                                        "WITNESS_NEEDS_KEY",
+                                        "The witness at {0} needs the new key, but does not"
+                                                + " respond. Start or remove it",
+                                        address));
         return new SitePlan(
                 List.of(Kind.ROTATE_KEY.with()),
                 view.obstacle().or(() -> witness).stream().toList());
@@ -310,24 +307,19 @@ public final class SiteChanges {
 
     private Result leave(SiteLedger ledger) {
         if (ledger.state() != State.UNPAIRED) {
-            SiteLedger unused =
-                    local.update(
-                            site -> {
-                                if (site.state() == State.PAIRED) {
-                                    throw Reason.CONFLICT.because(
-                                            "MIRROR_JUST_JOINED",
-                                            "The mirror has just joined. Preview unpairing again");
-                                }
-                                SiteConfiguration unpaired = site.configuration().unpaired();
-                                boolean keepsName =
-                                        site.invitation()
-                                                .map(SiteLedger.Invitation::hadName)
-                                                .orElse(true);
-                                return new SiteLedger(
-                                        keepsName
-                                                ? unpaired
-                                                : unpaired.with(SiteConfiguration.SITE, ""));
-                            });
+            SiteLedger _ =
+                    local.update(site -> {
+                        if (site.state() == State.PAIRED) {
+                            throw Reason.CONFLICT.because(
+                                    "MIRROR_JUST_JOINED",
+                                    "The mirror has just joined. Preview unpairing again");
+                        }
+                        SiteConfiguration unpaired = site.configuration().unpaired();
+                        boolean keepsName =
+                                site.invitation().map(SiteLedger.Invitation::hadName).orElse(true);
+                        return new SiteLedger(
+                                keepsName ? unpaired : unpaired.with(SiteConfiguration.SITE, ""));
+                    });
         }
         return new Result(planLeave(ledger.state()), Text.EMPTY, "");
     }
@@ -340,15 +332,14 @@ public final class SiteChanges {
         if (!separation.isMutual()) {
             separation.witnessToStop().ifPresent(runner::stopWitness);
             change =
-                    local.update(
-                                    site ->
-                                            ChangeRunner.requireLink(site)
-                                                    .adopt(
-                                                            site.change()
-                                                                    .force(
-                                                                            site.site(),
-                                                                            SiteChange.Kind.UNPAIR,
-                                                                            Map.of())))
+                    local.update(site ->
+                                    ChangeRunner.requireLink(site)
+                                            .adopt(
+                                                    site.change()
+                                                            .force(
+                                                                    site.site(),
+                                                                    SiteChange.Kind.UNPAIR,
+                                                                    Map.of())))
                             .change();
         } else if (change.kind() != SiteChange.Kind.UNPAIR) {
             change = change.propose(view.ledger().site(), SiteChange.Kind.UNPAIR, Map.of());
@@ -417,11 +408,9 @@ public final class SiteChanges {
                     Separation separation = new Separation(local, view);
                     SitePlan plan = separation.planContinueAlone().checked();
                     SiteLedger alone =
-                            local.update(
-                                    site ->
-                                            Separation.dropWitness(
-                                                    ChangeRunner.requireLink(site),
-                                                    separation.waivers()));
+                            local.update(site ->
+                                    Separation.dropWitness(
+                                            ChangeRunner.requireLink(site), separation.waivers()));
                     SiteReport unusedApplied = local.report(alone);
                     Sites.failOverAll(local.link().orElseThrow(), alone.site());
                     return new Result(plan, Text.plain("site " + other), "");

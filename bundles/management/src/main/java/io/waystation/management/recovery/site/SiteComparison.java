@@ -75,12 +75,11 @@ public record SiteComparison(LocalSite local) {
     /** Records that clients have these CAs of the other site. */
     void confirm(Authorities other) {
         if (!other.ids().isEmpty()) {
-            SiteLedger unused =
-                    local.update(
-                            site ->
-                                    site.configuration().isPaired()
-                                            ? site.with(SiteLedger.Entry.KNOWN_AUTHORITIES, other)
-                                            : site);
+            SiteLedger _ =
+                    local.update(site ->
+                            site.configuration().isPaired()
+                                    ? site.with(SiteLedger.Entry.KNOWN_AUTHORITIES, other)
+                                    : site);
         }
     }
 
@@ -101,10 +100,8 @@ public record SiteComparison(LocalSite local) {
                 local.calls()
                         .call(node, NODE_VALUES, "")
                         .byKey
-                        .forEach(
-                                (key, value) ->
-                                        settings.computeIfAbsent(key, _ -> new TreeSet<>())
-                                                .add(value));
+                        .forEach((key, value) ->
+                                settings.computeIfAbsent(key, _ -> new TreeSet<>()).add(value));
             }
         }
         SiteLedger ledger = local.ledger();

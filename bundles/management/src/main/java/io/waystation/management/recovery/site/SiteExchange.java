@@ -35,16 +35,14 @@ record SiteExchange(LocalSite local) {
         /** Returns the first node of either site that has not applied its site's state. */
         Optional<Text> laggingNode() {
             return Stream.concat(Stream.of(own), other.stream())
-                    .flatMap(
-                            site ->
-                                    site.lagging().stream()
-                                            .map(
-                                                    node ->
-                                                            Text.of(
-                                                                    "SITE_NODE",
-                                                                    "node {0} of site {1}",
-                                                                    node,
-                                                                    site.site())))
+                    .flatMap(site ->
+                            site.lagging().stream()
+                                    .map(node ->
+                                            Text.of(
+                                                    "SITE_NODE",
+                                                    "node {0} of site {1}",
+                                                    node,
+                                                    site.site())))
                     .findFirst();
         }
 
@@ -63,13 +61,12 @@ record SiteExchange(LocalSite local) {
                 return Optional.of(failure);
             }
             return laggingNode()
-                    .map(
-                            node ->
-                                    Text.of(
-                                            "SITE_CHANGE_NODE_UNREACHABLE",
-                                            "The change needs all nodes, but {0} does not respond."
-                                                    + " Start or decommission it",
-                                            node));
+                    .map(node ->
+                            Text.of(
+                                    "SITE_CHANGE_NODE_UNREACHABLE",
+                                    "The change needs all nodes, but {0} does not respond."
+                                            + " Start or decommission it",
+                                    node));
         }
     }
 
@@ -174,7 +171,7 @@ record SiteExchange(LocalSite local) {
     }
 
     void retire(SiteLedger.Retirement witness) {
-        SiteReport unused =
+        SiteReport _ =
                 sendToWitness(
                         witness.address(),
                         new SiteMessage(
@@ -191,10 +188,8 @@ record SiteExchange(LocalSite local) {
             return Optional.empty();
         }
         if (view.other()
-                .filter(
-                        other ->
-                                other.change().equals(change)
-                                        && other.stamps().equals(ledger.stamps()))
+                .filter(other ->
+                        other.change().equals(change) && other.stamps().equals(ledger.stamps()))
                 .isEmpty()) {
             return Optional.of(Text.plain("site " + ledger.otherSite()));
         }

@@ -50,13 +50,12 @@ public final class SiteFeature implements ManagementFeature {
         node.add(new Consoles(site, node.get(LocalNode.class).id()));
         SiteConfigurations configurations = node.get(SiteConfigurations.class);
         node.get(OperationLedger.class)
-                .observe(
-                        _ -> {
-                            SiteChange change = new SiteLedger(configurations.current()).change();
-                            return change.equals(SiteChange.NONE)
-                                    ? List.of()
-                                    : List.of(change.asOperation());
-                        });
+                .observe(_ -> {
+                    SiteChange change = new SiteLedger(configurations.current()).change();
+                    return change.equals(SiteChange.NONE)
+                            ? List.of()
+                            : List.of(change.asOperation());
+                });
     }
 
     private static LocalSite.Parts parts(NodeServices node) {

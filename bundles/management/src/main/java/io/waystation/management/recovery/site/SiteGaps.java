@@ -21,10 +21,9 @@ record SiteGaps(LocalSite local, SiteExchange.View view) {
     static List<String> lacking(
             SiteConfiguration configuration, SiteReport without, SiteReport with) {
         return with.groups().stream()
-                .filter(
-                        group ->
-                                configuration.links(new GroupName(group))
-                                        && !without.groups().contains(group))
+                .filter(group ->
+                        configuration.links(new GroupName(group))
+                                && !without.groups().contains(group))
                 .toList();
     }
 
@@ -54,10 +53,8 @@ record SiteGaps(LocalSite local, SiteExchange.View view) {
         String start = notCreated(without.site(), group, "").toString();
         return without.problems().stream()
                 .filter(problem -> problem.startsWith(start))
-                .map(
-                        problem ->
-                                notCreated(
-                                        without.site(), group, problem.substring(start.length())))
+                .map(problem ->
+                        notCreated(without.site(), group, problem.substring(start.length())))
                 .findFirst()
                 .orElse(Text.EMPTY);
     }
@@ -65,27 +62,25 @@ record SiteGaps(LocalSite local, SiteExchange.View view) {
     List<String> list() {
         List<String> gaps = new ArrayList<>(view.own().problems());
         Optional<Text> waitingFor = new SiteExchange(local).waitingFor(view);
-        waitingFor.ifPresent(
-                who ->
-                        gaps.add(
-                                "A change of the sites is waiting for "
-                                        + who
-                                        + ". See 'waystation dr settings'"));
+        waitingFor.ifPresent(who ->
+                gaps.add(
+                        "A change of the sites is waiting for "
+                                + who
+                                + ". See 'waystation dr settings'"));
         if (view.isRefused()) {
             gaps.add(view.failure().toString());
         }
         addNodes(gaps, view.own());
         view.other()
-                .ifPresent(
-                        other -> {
-                            gaps.addAll(other.problems());
-                            addNodes(gaps, other);
-                            addGroups(gaps, view.own(), other);
-                            addGroups(gaps, other, view.own());
-                            if (waitingFor.isEmpty() && view.ledger().change().isDone()) {
-                                addSettings(gaps, other);
-                            }
-                        });
+                .ifPresent(other -> {
+                    gaps.addAll(other.problems());
+                    addNodes(gaps, other);
+                    addGroups(gaps, view.own(), other);
+                    addGroups(gaps, other, view.own());
+                    if (waitingFor.isEmpty() && view.ledger().change().isDone()) {
+                        addSettings(gaps, other);
+                    }
+                });
         return gaps.stream().distinct().toList();
     }
 

@@ -44,7 +44,7 @@ record SiteJoin(LocalSite local, SiteToken token, boolean asWitness) {
             return Optional.empty();
         }
         try {
-            SiteReport unused = present(SiteMessage.Kind.CHECK_TOKEN, blank(ledger));
+            SiteReport _ = present(SiteMessage.Kind.CHECK_TOKEN, blank(ledger));
             return Optional.empty();
         } catch (ManagementException e) {
             // The sites connect to the witness, so it may join although it cannot reach them.
@@ -161,31 +161,28 @@ record SiteJoin(LocalSite local, SiteToken token, boolean asWitness) {
             joined = enrolMirror(blank(before));
         }
         SiteLedger stored =
-                local.update(
-                        site -> {
-                            if (!site.configuration().keys().equals(before.configuration().keys())
-                                    && !hasJoined(site)) {
-                                throw Reason.CONFLICT.because(
-                                        "PAIRING_CONCURRENT",
-                                        "Another pairing began here at the same time. See"
-                                                + " 'waystation dr settings'");
-                            }
-                            return new SiteLedger(
-                                    joined.configuration()
-                                            .withRevision(site.configuration().revision()));
-                        });
+                local.update(site -> {
+                    if (!site.configuration().keys().equals(before.configuration().keys())
+                            && !hasJoined(site)) {
+                        throw Reason.CONFLICT.because(
+                                "PAIRING_CONCURRENT",
+                                "Another pairing began here at the same time. See"
+                                        + " 'waystation dr settings'");
+                    }
+                    return new SiteLedger(
+                            joined.configuration().withRevision(site.configuration().revision()));
+                });
         SiteReport unusedApplied = local.report(stored);
     }
 
     private SiteLedger blank(SiteLedger before) {
         return new SiteLedger(
-                LocalSite.translate(
-                        () ->
-                                before.configuration()
-                                        .unpaired()
-                                        .with(SiteConfiguration.SITE, site())
-                                        .withKeys(token.keys())
-                                        .withPairingId(token.pairingId())));
+                LocalSite.translate(() ->
+                        before.configuration()
+                                .unpaired()
+                                .with(SiteConfiguration.SITE, site())
+                                .withKeys(token.keys())
+                                .withPairingId(token.pairingId())));
     }
 
     /** Asks the primary site first, so that a token that it refuses changes nothing here. */

@@ -170,13 +170,12 @@ record SiteLedger(SiteConfiguration configuration) {
     SiteLedger adopt(Map<String, Stamp> offered) {
         Map<String, Stamp> stamps = new TreeMap<>(stamps());
         Map<String, String> values = new TreeMap<>();
-        offered.forEach(
-                (key, stamp) -> {
-                    if (stamp.isLaterThan(stamps.get(key))) {
-                        stamps.put(key, stamp);
-                        values.put(key, stamp.value());
-                    }
-                });
+        offered.forEach((key, stamp) -> {
+            if (stamp.isLaterThan(stamps.get(key))) {
+                stamps.put(key, stamp);
+                values.put(key, stamp.value());
+            }
+        });
         return values.isEmpty()
                 ? this
                 : withSettings(values).with(Entry.STAMPS, new Stamps(stamps));

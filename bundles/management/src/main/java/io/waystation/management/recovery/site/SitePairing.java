@@ -164,57 +164,54 @@ public final class SitePairing {
                                 mirror,
                                 mirrorNodes.isEmpty() ? List.of("mirror.invalid:1") : mirrorNodes);
         var unusedValid =
-                LocalSite.translate(
-                        () ->
-                                SiteConfiguration.NONE
-                                        .withKeys(keys)
-                                        .with(settings)
-                                        .with(SiteConfiguration.SITE, mirror)
-                                        .with(
-                                                Map.of(
-                                                        SiteConfiguration.NODES,
-                                                        nodes,
-                                                        SiteConfiguration.WITNESS,
-                                                        witness))
-                                        .validated());
+                LocalSite.translate(() ->
+                        SiteConfiguration.NONE
+                                .withKeys(keys)
+                                .with(settings)
+                                .with(SiteConfiguration.SITE, mirror)
+                                .with(
+                                        Map.of(
+                                                SiteConfiguration.NODES,
+                                                nodes,
+                                                SiteConfiguration.WITNESS,
+                                                witness))
+                                .validated());
         return token(
-                local.update(
-                        current -> {
-                            require(
-                                    current.site().isEmpty() || current.site().equals(site),
-                                    Rejection.SITE_NAME_FIXED.text(current.site()));
-                            require(
-                                    current.state() != State.PAIRED,
-                                    Text.of(
-                                            "ALREADY_PAIRED",
-                                            "This site is already paired with site {0}. Change it"
-                                                + " with 'waystation dr set', or run 'waystation dr"
-                                                + " unpair' first",
-                                            current.otherSite()));
-                            boolean hadName =
-                                    current.invitation()
-                                            .map(SiteLedger.Invitation::hadName)
-                                            .orElse(!current.site().isEmpty());
-                            SiteLedger next =
-                                    new SiteLedger(
-                                                    current.configuration()
-                                                            .unpaired()
-                                                            .with(settings)
-                                                            .withKeys(keys)
-                                                            .withPairingId(
-                                                                    UUID.randomUUID().toString()))
-                                            .with(
-                                                    Entry.INVITATION,
-                                                    new SiteLedger.Invitation(
-                                                            mirror, mirrorNodes, hadName));
-                            return witness.isEmpty()
-                                    ? next
-                                    : next.adopt(
-                                            SiteChange.NONE.propose(
-                                                    site,
-                                                    SiteChange.Kind.SETTINGS,
-                                                    Map.of(SiteConfiguration.WITNESS, witness)));
-                        }));
+                local.update(current -> {
+                    require(
+                            current.site().isEmpty() || current.site().equals(site),
+                            Rejection.SITE_NAME_FIXED.text(current.site()));
+                    require(
+                            current.state() != State.PAIRED,
+                            Text.of(
+                                    "ALREADY_PAIRED",
+                                    "This site is already paired with site {0}. Change it"
+                                            + " with 'waystation dr set', or run 'waystation dr"
+                                            + " unpair' first",
+                                    current.otherSite()));
+                    boolean hadName =
+                            current.invitation()
+                                    .map(SiteLedger.Invitation::hadName)
+                                    .orElse(!current.site().isEmpty());
+                    SiteLedger next =
+                            new SiteLedger(
+                                            current.configuration()
+                                                    .unpaired()
+                                                    .with(settings)
+                                                    .withKeys(keys)
+                                                    .withPairingId(UUID.randomUUID().toString()))
+                                    .with(
+                                            Entry.INVITATION,
+                                            new SiteLedger.Invitation(
+                                                    mirror, mirrorNodes, hadName));
+                    return witness.isEmpty()
+                            ? next
+                            : next.adopt(
+                                    SiteChange.NONE.propose(
+                                            site,
+                                            SiteChange.Kind.SETTINGS,
+                                            Map.of(SiteConfiguration.WITNESS, witness)));
+                }));
     }
 
     /**
@@ -234,12 +231,11 @@ public final class SitePairing {
                     if (ledger.state() == State.PAIRING) {
                         SiteKeys keys = SiteKeys.of(local.newKey());
                         ledger =
-                                local.update(
-                                        site ->
-                                                site.state() == State.PAIRING
-                                                        ? new SiteLedger(
-                                                                site.configuration().withKeys(keys))
-                                                        : site);
+                                local.update(site ->
+                                        site.state() == State.PAIRING
+                                                ? new SiteLedger(
+                                                        site.configuration().withKeys(keys))
+                                                : site);
                     }
                     require(
                             ledger.state() == State.PAIRING

@@ -78,7 +78,7 @@ record SiteResponder(LocalSite local) {
         SiteLedger site = local.refresh();
         if (!sender.site().equals(SiteConfiguration.WITNESS_SITE)) {
             SiteReport own = reportForJoin();
-            SiteLedger unused = LocalSite.translate(() -> accept(site, own, sender));
+            SiteLedger _ = LocalSite.translate(() -> accept(site, own, sender));
         }
         return site;
     }
@@ -121,10 +121,9 @@ record SiteResponder(LocalSite local) {
         }
         List<String> lacking =
                 own.groups().stream()
-                        .filter(
-                                group ->
-                                        site.configuration().groups().isEmpty()
-                                                || site.configuration().groups().contains(group))
+                        .filter(group ->
+                                site.configuration().groups().isEmpty()
+                                        || site.configuration().groups().contains(group))
                         .filter(group -> !mirror.groups().contains(group))
                         .toList();
         require(
@@ -159,11 +158,10 @@ record SiteResponder(LocalSite local) {
                         change.text()));
         SiteLedger cancelled = site.adopt(change.cancel());
         return change.newWitness()
-                .map(
-                        address ->
-                                cancelled.with(
-                                        Entry.RETIREMENT,
-                                        new SiteLedger.Retirement(address, change.number() + 1)))
+                .map(address ->
+                        cancelled.with(
+                                Entry.RETIREMENT,
+                                new SiteLedger.Retirement(address, change.number() + 1)))
                 .orElse(cancelled);
     }
 

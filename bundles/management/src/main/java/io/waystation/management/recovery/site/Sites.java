@@ -106,16 +106,15 @@ public final class Sites {
             String group = done.group().value();
             List<Digest> digests = new ArrayList<>();
             done.digests()
-                    .forEach(
-                            (site, held) ->
-                                    digests.add(
-                                            new Digest(
-                                                    group,
-                                                    site,
-                                                    held.position(),
-                                                    held.queues(),
-                                                    held.offsets(),
-                                                    held.state())));
+                    .forEach((site, held) ->
+                            digests.add(
+                                    new Digest(
+                                            group,
+                                            site,
+                                            held.position(),
+                                            held.queues(),
+                                            held.offsets(),
+                                            held.state())));
             return new Report(
                     group, done.primary(), done.epoch(), done.changed(), done.position(), digests);
         }
@@ -193,12 +192,11 @@ public final class Sites {
         return context.preview(
                 FAIL_OVER,
                 () ->
-                        withLink(
-                                link ->
-                                        groups(link.lastStatus(), group).stream()
-                                                .map(name -> link.previewFailover(name, to))
-                                                .map(FailoverPreview::of)
-                                                .toList()));
+                        withLink(link ->
+                                groups(link.lastStatus(), group).stream()
+                                        .map(name -> link.previewFailover(name, to))
+                                        .map(FailoverPreview::of)
+                                        .toList()));
     }
 
     /** Sums up what a {@link #failover} would lose, as of the link's last poll. */
@@ -210,18 +208,17 @@ public final class Sites {
         return context.preview(
                 FAIL_OVER,
                 () ->
-                        withLink(
-                                link -> {
-                                    List<DisasterRecovery.LinkState> all = link.lastStatus();
-                                    List<GroupName> chosen = groups(all, group);
-                                    return FailoverLoss.of(
-                                            link,
-                                            all.stream()
-                                                    .filter(each -> chosen.contains(each.group()))
-                                                    .toList(),
-                                            to,
-                                            System.currentTimeMillis());
-                                }));
+                        withLink(link -> {
+                            List<DisasterRecovery.LinkState> all = link.lastStatus();
+                            List<GroupName> chosen = groups(all, group);
+                            return FailoverLoss.of(
+                                    link,
+                                    all.stream()
+                                            .filter(each -> chosen.contains(each.group()))
+                                            .toList(),
+                                    to,
+                                    System.currentTimeMillis());
+                        }));
     }
 
     /**
@@ -238,16 +235,15 @@ public final class Sites {
 
     /** Starts replacing the mirror of a group with a snapshot of its primary. */
     public void reseed(String site, String group) {
-        boolean unused =
+        boolean _ =
                 context.apply(
                         RESEED_MIRROR,
                         new Change(group, "", site),
                         () ->
-                                withLink(
-                                        link -> {
-                                            link.reseed(new GroupName(group), site);
-                                            return true;
-                                        }));
+                                withLink(link -> {
+                                    link.reseed(new GroupName(group), site);
+                                    return true;
+                                }));
     }
 
     /** Returns the nodes of both sites and the witness. */
@@ -257,15 +253,14 @@ public final class Sites {
             summary = "Lists the nodes of both sites and the witness")
     public List<SiteNode> nodes() {
         return context.read(SEE_SITES, () -> withLink(DisasterRecovery::nodes)).stream()
-                .map(
-                        node ->
-                                new SiteNode(
-                                        node.site(),
-                                        node.address(),
-                                        node.node(),
-                                        node.zone(),
-                                        node.reachable(),
-                                        node.masterOf()))
+                .map(node ->
+                        new SiteNode(
+                                node.site(),
+                                node.address(),
+                                node.node(),
+                                node.zone(),
+                                node.reachable(),
+                                node.masterOf()))
                 .toList();
     }
 
@@ -278,16 +273,15 @@ public final class Sites {
                 action,
                 new Change(group.isEmpty() ? "all groups" : group, "", site),
                 () ->
-                        withLink(
-                                link ->
-                                        forEach(
-                                                groups(link.status(), group),
-                                                name -> procedure.apply(link, name))));
+                        withLink(link ->
+                                forEach(
+                                        groups(link.status(), group),
+                                        name -> procedure.apply(link, name))));
     }
 
     /** Makes a site the primary of all groups, without an audit record of its own. */
     static void failOverAll(DisasterRecovery link, String site) {
-        List<Report> unused = forEach(groups(link.status(), ""), name -> link.failover(name, site));
+        List<Report> _ = forEach(groups(link.status(), ""), name -> link.failover(name, site));
     }
 
     private static List<GroupName> groups(

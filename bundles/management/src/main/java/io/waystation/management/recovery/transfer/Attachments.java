@@ -151,24 +151,22 @@ public final class Attachments {
                         : Optional.empty();
         if (entry.isDirectory()) {
             return optional.filter(plugin -> !plugins.optional().contains(plugin))
-                    .map(
-                            _ ->
-                                    Text.of(
-                                            "RESTORE_OPTIONAL_PLUGIN",
-                                            "The restore installs the optional plugin {0}, which is"
-                                                    + " not installed now",
-                                            path[1]));
+                    .map(_ ->
+                            Text.of(
+                                    "RESTORE_OPTIONAL_PLUGIN",
+                                    "The restore installs the optional plugin {0}, which is"
+                                            + " not installed now",
+                                    path[1]));
         }
         String sha256 = Sha256.hex(jar);
         return optional.filter(plugin -> !plugins.hasUpload(plugin, sha256))
-                .map(
-                        _ ->
-                                Text.of(
-                                        "RESTORE_PLUGIN_JAR",
-                                        "The restore adds an uploaded jar (SHA-256 {1}) to the"
-                                                + " plugin {0}",
-                                        path[1],
-                                        sha256));
+                .map(_ ->
+                        Text.of(
+                                "RESTORE_PLUGIN_JAR",
+                                "The restore adds an uploaded jar (SHA-256 {1}) to the"
+                                        + " plugin {0}",
+                                path[1],
+                                sha256));
     }
 
     private Optional<Text> previewJar(ZipEntry entry, byte[] jar) throws IOException {

@@ -74,10 +74,9 @@ public final class BridgeSection implements MirroredSection, MergeRules {
         document.putArray(BROKERS);
         document.putArray(BRIDGES);
         new TreeMap<>(items)
-                .forEach(
-                        (key, item) ->
-                                document.withArrayProperty(key.split("\\.", 2)[0])
-                                        .add(SiteJson.read(item, JsonNode.class)));
+                .forEach((key, item) ->
+                        document.withArrayProperty(key.split("\\.", 2)[0])
+                                .add(SiteJson.read(item, JsonNode.class)));
         return items.isEmpty() ? Map.of() : STORED.changes(document);
     }
 
@@ -115,11 +114,10 @@ public final class BridgeSection implements MirroredSection, MergeRules {
     private static Map<String, String> edit(
             Map<String, String> documents, String list, Consumer<ObjectNode> change) {
         return STORED.read(new KeyValues(0, documents, List.of()))
-                .map(
-                        document -> {
-                            document.path(list).forEach(item -> change.accept((ObjectNode) item));
-                            return STORED.changes(document);
-                        })
+                .map(document -> {
+                    document.path(list).forEach(item -> change.accept((ObjectNode) item));
+                    return STORED.changes(document);
+                })
                 .orElse(Map.of());
     }
 

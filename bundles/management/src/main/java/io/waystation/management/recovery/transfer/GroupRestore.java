@@ -26,13 +26,12 @@ record GroupRestore(Controller controller) {
         Map<String, String> members = new TreeMap<>();
         topology.groups()
                 .values()
-                .forEach(
-                        group ->
-                                members.put(
-                                        Configuration.key(group.name(), Configuration.MEMBERS),
-                                        group.members().stream()
-                                                .map(NodeId::value)
-                                                .collect(Collectors.joining("+"))));
+                .forEach(group ->
+                        members.put(
+                                Configuration.key(group.name(), Configuration.MEMBERS),
+                                group.members().stream()
+                                        .map(NodeId::value)
+                                        .collect(Collectors.joining("+"))));
         return members;
     }
 

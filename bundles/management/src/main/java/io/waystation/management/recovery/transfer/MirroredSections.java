@@ -34,10 +34,9 @@ public final class MirroredSections {
         this.sharesBridges = sharesBridges;
         this.site = site;
         options =
-                controller.map(
-                        cluster ->
-                                new MirroredOptions(
-                                        cluster, group -> site.get().links(new GroupName(group))));
+                controller.map(cluster ->
+                        new MirroredOptions(
+                                cluster, group -> site.get().links(new GroupName(group))));
     }
 
     /**

@@ -131,10 +131,8 @@ final class SectionMerge {
             updates.put(versionsKey(), items.versions());
         }
         updates.entrySet()
-                .removeIf(
-                        each ->
-                                each.getValue()
-                                        .equals(shared.values().getOrDefault(each.getKey(), "")));
+                .removeIf(each ->
+                        each.getValue().equals(shared.values().getOrDefault(each.getKey(), "")));
         return updates;
     }
 

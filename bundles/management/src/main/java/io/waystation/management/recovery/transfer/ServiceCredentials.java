@@ -46,13 +46,12 @@ public final class ServiceCredentials {
     /** Returns the documents without those of the services that have credentials. */
     static Map<String, String> omitFrom(KeyValues shared) {
         Map<String, String> values = new TreeMap<>(shared.values());
-        PREFIXES.forEach(
-                (feature, prefix) -> {
-                    if (hasCredentials(shared, feature, prefix)) {
-                        values.keySet().removeIf(key -> key.startsWith(prefix));
-                        values.put(OMITTED + feature, "true");
-                    }
-                });
+        PREFIXES.forEach((feature, prefix) -> {
+            if (hasCredentials(shared, feature, prefix)) {
+                values.keySet().removeIf(key -> key.startsWith(prefix));
+                values.put(OMITTED + feature, "true");
+            }
+        });
         return values;
     }
 
@@ -83,18 +82,16 @@ public final class ServiceCredentials {
     public static Map<String, String> complete(
             Map<String, String> saved, Map<String, String> current) {
         Map<String, String> values = new TreeMap<>(saved);
-        PREFIXES.forEach(
-                (feature, prefix) -> {
-                    if (values.remove(OMITTED + feature) != null) {
-                        Map<String, String> kept = new TreeMap<>(current);
-                        kept.keySet().removeIf(key -> !key.startsWith(prefix));
-                        values.putAll(
-                                kept.isEmpty()
-                                        ? Map.of(
-                                                SettingsBackup.INSTALLED + feature.marker(), "true")
-                                        : kept);
-                    }
-                });
+        PREFIXES.forEach((feature, prefix) -> {
+            if (values.remove(OMITTED + feature) != null) {
+                Map<String, String> kept = new TreeMap<>(current);
+                kept.keySet().removeIf(key -> !key.startsWith(prefix));
+                values.putAll(
+                        kept.isEmpty()
+                                ? Map.of(SettingsBackup.INSTALLED + feature.marker(), "true")
+                                : kept);
+            }
+        });
         return values;
     }
 }

@@ -333,19 +333,15 @@ public final class SettingsBackup {
      *     The delay gives this node's brokers time to receive the restored retention options
      */
     private boolean importOnce(BackupSettings restored, DocumentPart part, String cluster) {
-        store.change(
-                shared ->
-                        cluster.equals(shared.values().get(VALUES_IMPORTED))
-                                ? Map.of()
-                                : bridges(shared, restored));
-        store.change(
-                shared -> {
-                    Map<String, String> changes = changes(shared, restored);
-                    changes.put(VALUES_IMPORTED, cluster);
-                    return cluster.equals(shared.values().get(VALUES_IMPORTED))
-                            ? Map.of()
-                            : changes;
-                });
+        store.change(shared ->
+                cluster.equals(shared.values().get(VALUES_IMPORTED))
+                        ? Map.of()
+                        : bridges(shared, restored));
+        store.change(shared -> {
+            Map<String, String> changes = changes(shared, restored);
+            changes.put(VALUES_IMPORTED, cluster);
+            return cluster.equals(shared.values().get(VALUES_IMPORTED)) ? Map.of() : changes;
+        });
         if (!cluster.equals(store.current().values().get(DOCUMENT_IMPORTED))) {
             Map<String, String> merged = new TreeMap<>(part.read().orElse(Map.of()));
             merged.putAll(restored.configuration());
@@ -364,16 +360,15 @@ public final class SettingsBackup {
         for (SettingsSection section : SettingsSection.values()) {
             changes.putAll(section.changes(shared.values(), values));
         }
-        values.forEach(
-                (key, value) -> {
-                    if (key.startsWith(INSTALLED)) {
-                        changes.put(key.substring(INSTALLED.length()), value);
-                    } else if (key.startsWith(REMOVED)) {
-                        shared.values().keySet().stream()
-                                .filter(each -> each.startsWith(key.substring(REMOVED.length())))
-                                .forEach(each -> changes.put(each, ""));
-                    }
-                });
+        values.forEach((key, value) -> {
+            if (key.startsWith(INSTALLED)) {
+                changes.put(key.substring(INSTALLED.length()), value);
+            } else if (key.startsWith(REMOVED)) {
+                shared.values().keySet().stream()
+                        .filter(each -> each.startsWith(key.substring(REMOVED.length())))
+                        .forEach(each -> changes.put(each, ""));
+            }
+        });
         // Values that were read without the key say nothing about the secrets.
         return restored.values().containsKey(SecretEntries.OMITTED)
                 ? withoutSecrets(changes)

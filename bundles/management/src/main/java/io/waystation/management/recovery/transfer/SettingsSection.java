@@ -58,12 +58,11 @@ enum SettingsSection implements MirroredSection {
     @Override
     public Map<String, String> select(Map<String, String> all) {
         Map<String, String> selected = new TreeMap<>();
-        all.forEach(
-                (key, value) -> {
-                    if (keys.matcher(key).matches()) {
-                        selected.put(key, Accounts.withoutLockout(key, value));
-                    }
-                });
+        all.forEach((key, value) -> {
+            if (keys.matcher(key).matches()) {
+                selected.put(key, Accounts.withoutLockout(key, value));
+            }
+        });
         return DocumentParts.join(selected);
     }
 
@@ -73,9 +72,8 @@ enum SettingsSection implements MirroredSection {
     Map<String, String> changes(Map<String, String> current, Map<String, String> desired) {
         Map<String, String> changes = new TreeMap<>();
         Configuration.difference(select(current), select(desired))
-                .forEach(
-                        (key, change) ->
-                                changes.put(key, Objects.requireNonNullElse(change.after(), "")));
+                .forEach((key, change) ->
+                        changes.put(key, Objects.requireNonNullElse(change.after(), "")));
         return changes;
     }
 }

@@ -127,15 +127,14 @@ public final class SiteSettings implements SharedSettings {
     /** Runs a step on a section's latest state, and returns the attempt whose result was stored. */
     private SectionMerge update(MirroredSection section, Consumer<SectionMerge> step) {
         SectionMerge[] last = new SectionMerge[1];
-        store.change(
-                shared -> {
-                    SectionMerge merge = new SectionMerge(section, shared, clock.millis());
-                    step.accept(merge);
-                    last[0] = merge;
-                    Map<String, String> updates = merge.versionUpdates();
-                    updates.putAll(section.write(merge.adopted()));
-                    return updates;
-                });
+        store.change(shared -> {
+            SectionMerge merge = new SectionMerge(section, shared, clock.millis());
+            step.accept(merge);
+            last[0] = merge;
+            Map<String, String> updates = merge.versionUpdates();
+            updates.putAll(section.write(merge.adopted()));
+            return updates;
+        });
         return last[0];
     }
 

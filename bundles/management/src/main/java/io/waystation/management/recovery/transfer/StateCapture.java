@@ -102,12 +102,11 @@ public final class StateCapture {
                 transport.features().clusterId().map(ClusterId::value).orElse(""),
                 nodes,
                 known.groups().values().stream()
-                        .map(
-                                group ->
-                                        new ClusterState.Group(
-                                                group.name().value(),
-                                                names(group.members()),
-                                                group.portOffset()))
+                        .map(group ->
+                                new ClusterState.Group(
+                                        group.name().value(),
+                                        names(group.members()),
+                                        group.portOffset()))
                         .toList(),
                 known.deletedGroups().stream().map(GroupName::value).toList(),
                 Objects.toString(known.jmsHome(), ""),

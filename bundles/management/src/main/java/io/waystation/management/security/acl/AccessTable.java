@@ -120,13 +120,12 @@ final class AccessTable {
      */
     Map<String, KeyUseLog.Report> uses(String accessKey) {
         Map<String, KeyUseLog.Report> reports = new HashMap<>();
-        entries.forEach(
-                (name, entry) -> {
-                    if (entry.rotation != null && (accessKey.isEmpty() || accessKey.equals(name))) {
-                        int clientsMax = accessKey.isEmpty() ? 1 : KeyUseLog.CLIENTS_MAX;
-                        reports.put(name, entry.rotation.log.report(clientsMax));
-                    }
-                });
+        entries.forEach((name, entry) -> {
+            if (entry.rotation != null && (accessKey.isEmpty() || accessKey.equals(name))) {
+                int clientsMax = accessKey.isEmpty() ? 1 : KeyUseLog.CLIENTS_MAX;
+                reports.put(name, entry.rotation.log.report(clientsMax));
+            }
+        });
         return reports;
     }
 }

@@ -59,22 +59,21 @@ public record ClientUser(
     }
 
     private static void check(Map<String, String> permissions) {
-        permissions.forEach(
-                (name, permission) -> {
-                    if (name.isEmpty() || !NAME.matcher(name).matches()) {
-                        throw Reason.INVALID.because(
-                                "PERMISSION_PATTERN",
-                                "'{0}' is neither a valid name nor a prefix followed by '*'",
-                                name);
-                    }
-                    if (!PERMISSIONS.contains(permission)) {
-                        throw Reason.INVALID.because(
-                                "PERMISSION_UNKNOWN",
-                                "'{0}' must be one of {1}",
-                                permission,
-                                String.join(", ", PERMISSIONS));
-                    }
-                });
+        permissions.forEach((name, permission) -> {
+            if (name.isEmpty() || !NAME.matcher(name).matches()) {
+                throw Reason.INVALID.because(
+                        "PERMISSION_PATTERN",
+                        "'{0}' is neither a valid name nor a prefix followed by '*'",
+                        name);
+            }
+            if (!PERMISSIONS.contains(permission)) {
+                throw Reason.INVALID.because(
+                        "PERMISSION_UNKNOWN",
+                        "'{0}' must be one of {1}",
+                        permission,
+                        String.join(", ", PERMISSIONS));
+            }
+        });
     }
 
     /**

@@ -189,12 +189,9 @@ final class ClientUserChanges {
     static UserWithSecret existing(Map<String, String> stored, String accessKey) {
         return StoredClientUsers.find(stored, accessKey)
                 .filter(found -> !accessKey.equals(StoredClientUsers.NODE))
-                .orElseThrow(
-                        () ->
-                                Reason.NOT_FOUND.because(
-                                        "NO_CLIENT_USER",
-                                        "There is no client user {0}",
-                                        accessKey));
+                .orElseThrow(() ->
+                        Reason.NOT_FOUND.because(
+                                "NO_CLIENT_USER", "There is no client user {0}", accessKey));
     }
 
     /**

@@ -17,7 +17,7 @@ public final class ClientUserRules {
      */
     public static void check(ClientUser user) {
         user.check();
-        Map<String, String> unused =
+        Map<String, String> _ =
                 StoredClientUsers.put(
                         new StoredClientUsers.UserWithSecret(user, SecretFile.random()));
     }

@@ -174,12 +174,11 @@ public final class ClientUsers {
         // The remaining records only complete the audit log, so that it names every user.
         texts.stream()
                 .skip(1)
-                .forEach(
-                        text ->
-                                context.change(
-                                        ADD_CLIENT_USERS,
-                                        new Change(target + ", continued", "", text),
-                                        () -> {}));
+                .forEach(text ->
+                        context.change(
+                                ADD_CLIENT_USERS,
+                                new Change(target + ", continued", "", text),
+                                () -> {}));
         return added;
     }
 

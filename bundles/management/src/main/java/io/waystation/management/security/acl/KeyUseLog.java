@@ -40,10 +40,9 @@ final class KeyUseLog {
                 sinceMs,
                 lastUseMs.reversed().entrySet().stream()
                         .limit(clientsMax)
-                        .map(
-                                use ->
-                                        new KeyRotation.Client(
-                                                use.getKey().getHostAddress(), use.getValue()))
+                        .map(use ->
+                                new KeyRotation.Client(
+                                        use.getKey().getHostAddress(), use.getValue()))
                         .toList());
     }
 }

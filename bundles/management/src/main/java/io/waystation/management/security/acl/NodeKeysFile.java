@@ -23,7 +23,7 @@ record NodeKeysFile(Path data) {
     void write(Credentials keys, Map<String, String> stored) {
         if (isOutsideData(stored)) {
             SecretFile.write(KeyRing.outside(data, NAME), keys.text());
-            boolean unused = new SecretFile(data, NAME).delete();
+            boolean _ = new SecretFile(data, NAME).delete();
         } else {
             SecretFile.write(data.resolve(NAME), keys.text());
         }

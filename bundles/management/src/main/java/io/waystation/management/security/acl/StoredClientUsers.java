@@ -153,12 +153,11 @@ final class StoredClientUsers {
 
     /** Passes each user's access key and encoded text to an action, in one pass. */
     static void forEachText(Map<String, String> shared, BiConsumer<String, String> action) {
-        shared.forEach(
-                (key, value) -> {
-                    if (key.startsWith(USER)) {
-                        action.accept(key.substring(USER.length()), value);
-                    }
-                });
+        shared.forEach((key, value) -> {
+            if (key.startsWith(USER)) {
+                action.accept(key.substring(USER.length()), value);
+            }
+        });
     }
 
     /** Returns whether there is no user, except for the nodes' internal one. */

@@ -52,11 +52,10 @@ record CertificateChains(List<X509Certificate> authorities) {
         while (path.size() < PATH_LENGTH_MAX && !isRoot(path.getLast())) {
             Optional<X509Certificate> issuer =
                     issuer(path, authorities, now)
-                            .or(
-                                    () ->
-                                            authorities.contains(path.getLast())
-                                                    ? Optional.empty()
-                                                    : issuer(path, offered, now));
+                            .or(() ->
+                                    authorities.contains(path.getLast())
+                                            ? Optional.empty()
+                                            : issuer(path, offered, now));
             if (issuer.isEmpty()) {
                 break;
             }
@@ -169,10 +168,9 @@ record CertificateChains(List<X509Certificate> authorities) {
                 path.stream()
                         .limit(path.size() - 1L)
                         .skip(1)
-                        .filter(
-                                each ->
-                                        !each.getSubjectX500Principal()
-                                                .equals(each.getIssuerX500Principal()))
+                        .filter(each ->
+                                !each.getSubjectX500Principal()
+                                        .equals(each.getIssuerX500Principal()))
                         .count();
         if (intermediates > anchor.getBasicConstraints()) {
             throw new CertPathValidatorException("path length constraint of the CA exceeded");

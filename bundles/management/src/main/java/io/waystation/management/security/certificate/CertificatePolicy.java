@@ -105,10 +105,8 @@ final class CertificatePolicy {
         String issuer = CertificateText.name(top.getIssuerX500Principal());
         return !CertificateChains.isRoot(top)
                 && lists.stream()
-                        .anyMatch(
-                                list ->
-                                        list.issuer().equals(issuer)
-                                                && hasRevoked(list.issuerId(), top));
+                        .anyMatch(list ->
+                                list.issuer().equals(issuer) && hasRevoked(list.issuerId(), top));
     }
 
     private boolean hasRevoked(String issuerId, X509Certificate certificate) {
@@ -133,9 +131,8 @@ final class CertificatePolicy {
             return Optional.empty();
         }
         return authorities.stream()
-                .filter(
-                        other ->
-                                listsOf(other).stream().anyMatch(list -> !list.serials().isEmpty()))
+                .filter(other ->
+                        listsOf(other).stream().anyMatch(list -> !list.serials().isEmpty()))
                 .filter(other -> mayBeAboveIssuer(other, authority, now))
                 .findFirst()
                 .map(other -> issuerUnknown(authority, other));

@@ -168,11 +168,8 @@ public final class ClientCertificateActions {
                             + " none), and a pattern whose group extracts the name")
     public ClientCertificateStatus setMapping(String field, @Default("") String pattern) {
         String before =
-                names(
-                        () ->
-                                Stream.of(
-                                        StoredCertificates.mapping(node.shared.current())
-                                                .describe()));
+                names(() ->
+                        Stream.of(StoredCertificates.mapping(node.shared.current()).describe()));
         return change(
                 SET_CERTIFICATE_MAPPING,
                 new Change(
@@ -191,11 +188,10 @@ public final class ClientCertificateActions {
             summary = "Trusts the CA certificates in the body: PEM, DER or PKCS #7")
     public ClientCertificateStatus addAuthorities(@Body byte[] file) {
         String names =
-                names(
-                        () ->
-                                TlsFiles.certificates(limited(file)).stream()
-                                        .map(ClientCertificateStatus.Authority::of)
-                                        .map(each -> each.subject() + " " + each.id()));
+                names(() ->
+                        TlsFiles.certificates(limited(file)).stream()
+                                .map(ClientCertificateStatus.Authority::of)
+                                .map(each -> each.subject() + " " + each.id()));
         return change(
                 ADD_CLIENT_CA,
                 new Change("client CA", "", names),
@@ -214,11 +210,10 @@ public final class ClientCertificateActions {
             summary = "Stops trusting a client CA, and closes the connections that depend on it")
     public ClientCertificateStatus removeAuthority(String id) {
         String subject =
-                names(
-                        () ->
-                                describe().authorities().stream()
-                                        .filter(each -> each.id().equals(id))
-                                        .map(ClientCertificateStatus.Authority::subject));
+                names(() ->
+                        describe().authorities().stream()
+                                .filter(each -> each.id().equals(id))
+                                .map(ClientCertificateStatus.Authority::subject));
         return change(
                 REMOVE_CLIENT_CA,
                 new Change(CertificateText.printable(id), subject, ""),
@@ -233,17 +228,12 @@ public final class ClientCertificateActions {
                             + " revoked certificates")
     public ClientCertificateStatus uploadRevocationLists(@Body byte[] file) {
         String names =
-                names(
-                        () ->
-                                TlsFiles.revocationLists(limited(file)).stream()
-                                        .map(
-                                                list ->
-                                                        CertificateText.name(
-                                                                        list
-                                                                                .getIssuerX500Principal())
-                                                                + " "
-                                                                + list.getThisUpdate()
-                                                                        .toInstant()));
+                names(() ->
+                        TlsFiles.revocationLists(limited(file)).stream()
+                                .map(list ->
+                                        CertificateText.name(list.getIssuerX500Principal())
+                                                + " "
+                                                + list.getThisUpdate().toInstant()));
         return change(
                 UPLOAD_CRL,
                 new Change("revocation list", "", names),
@@ -258,11 +248,10 @@ public final class ClientCertificateActions {
             summary = "Deletes a revocation list, so that its certificates are accepted again")
     public ClientCertificateStatus removeRevocationList(String id) {
         String issuer =
-                names(
-                        () ->
-                                describe().revocationLists().stream()
-                                        .filter(each -> each.id().equals(id))
-                                        .map(ClientCertificateStatus.Revocations::issuer));
+                names(() ->
+                        describe().revocationLists().stream()
+                                .filter(each -> each.id().equals(id))
+                                .map(ClientCertificateStatus.Revocations::issuer));
         return change(
                 REMOVE_CRL,
                 new Change(CertificateText.printable(id), issuer, ""),

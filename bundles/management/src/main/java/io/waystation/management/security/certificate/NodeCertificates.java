@@ -220,10 +220,8 @@ public final class NodeCertificates implements ClientCertificates {
             String id = ClientCertificateStatus.Authority.id(authority);
             current.policy
                     .missingIssuer(authority, now)
-                    .map(
-                            text ->
-                                    new ReplicaAlarm(
-                                            "CLIENT_CA_ISSUER_MISSING", id, 0, text.toString()))
+                    .map(text ->
+                            new ReplicaAlarm("CLIENT_CA_ISSUER_MISSING", id, 0, text.toString()))
                     .ifPresent(alarms::add);
             Instant expiry = authority.getNotAfter().toInstant();
             if (now.plus(EXPIRY_WARNING).isAfter(expiry)) {

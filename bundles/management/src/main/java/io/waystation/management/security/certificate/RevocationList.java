@@ -94,10 +94,9 @@ record RevocationList(
         String issuer = CertificateText.name(list.getIssuerX500Principal());
         List<X509Certificate> named =
                 authorities.stream()
-                        .filter(
-                                each ->
-                                        each.getSubjectX500Principal()
-                                                .equals(list.getIssuerX500Principal()))
+                        .filter(each ->
+                                each.getSubjectX500Principal()
+                                        .equals(list.getIssuerX500Principal()))
                         .toList();
         if (named.isEmpty()) {
             throw Reason.INVALID.because(
@@ -110,13 +109,12 @@ record RevocationList(
                 named.stream()
                         .filter(each -> isSignedBy(list, each))
                         .findFirst()
-                        .orElseThrow(
-                                () ->
-                                        Reason.INVALID.because(
-                                                "CRL_SIGNATURE",
-                                                "The signature of the revocation list does not"
-                                                        + " match the key of {0}",
-                                                issuer));
+                        .orElseThrow(() ->
+                                Reason.INVALID.because(
+                                        "CRL_SIGNATURE",
+                                        "The signature of the revocation list does not"
+                                                + " match the key of {0}",
+                                        issuer));
         boolean[] usage = signer.getKeyUsage();
         if (usage != null && !usage[CRL_SIGN]) {
             throw Reason.INVALID.because(

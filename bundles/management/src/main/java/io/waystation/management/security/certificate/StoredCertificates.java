@@ -42,12 +42,11 @@ public final class StoredCertificates {
     /** Returns the entries of the shared store that concern client certificates. */
     public static Map<String, String> of(Map<String, String> shared) {
         Map<String, String> own = new TreeMap<>();
-        shared.forEach(
-                (key, value) -> {
-                    if (key.startsWith(PREFIX)) {
-                        own.put(key, value);
-                    }
-                });
+        shared.forEach((key, value) -> {
+            if (key.startsWith(PREFIX)) {
+                own.put(key, value);
+            }
+        });
         return own;
     }
 

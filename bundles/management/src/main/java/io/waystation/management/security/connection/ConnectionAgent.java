@@ -60,11 +60,9 @@ public final class ConnectionAgent {
                 sources.stream()
                         .flatMap(source -> source.list().stream())
                         .map(open -> ConnectedClient.of(node, open))
-                        .filter(
-                                client ->
-                                        query.filter.isBlank()
-                                                || words.stream()
-                                                        .allMatch(client.searchText()::contains))
+                        .filter(client ->
+                                query.filter.isBlank()
+                                        || words.stream().allMatch(client.searchText()::contains))
                         .toList();
         return new ConnectionPage(
                 matches.stream()

@@ -14,15 +14,14 @@ public enum ConnectionOrder {
 
     Comparator<ConnectedClient> comparator() {
         Comparator<ConnectedClient> first =
-                Comparator.comparingDouble(
-                        client ->
-                                switch (this) {
-                                    case OLDEST -> (double) client.openedAtMs();
-                                    case NEWEST -> (double) -client.openedAtMs();
-                                    case REQUESTS -> -client.requestsPerSecond();
-                                    case BYTES_IN -> -client.bytesInPerSecond();
-                                    case BYTES_OUT -> -client.bytesOutPerSecond();
-                                });
+                Comparator.comparingDouble(client ->
+                        switch (this) {
+                            case OLDEST -> (double) client.openedAtMs();
+                            case NEWEST -> (double) -client.openedAtMs();
+                            case REQUESTS -> -client.requestsPerSecond();
+                            case BYTES_IN -> -client.bytesInPerSecond();
+                            case BYTES_OUT -> -client.bytesOutPerSecond();
+                        });
         return Comparator.<ConnectedClient, Boolean>comparing(
                         client -> ClientAccess.NODE_USER.equals(client.user()))
                 .thenComparing(first)

@@ -130,14 +130,13 @@ public final class Connections {
                 .stream()
                 .flatMap(page -> page.connections().stream())
                 .filter(client -> client.id().equals(id))
-                .map(
-                        client ->
-                                "protocol=%s address=%s user=%s clientId=%s"
-                                        .formatted(
-                                                client.protocol(),
-                                                client.address(),
-                                                client.user(),
-                                                client.clientId()))
+                .map(client ->
+                        "protocol=%s address=%s user=%s clientId=%s"
+                                .formatted(
+                                        client.protocol(),
+                                        client.address(),
+                                        client.user(),
+                                        client.clientId()))
                 .findAny()
                 .orElse("");
     }

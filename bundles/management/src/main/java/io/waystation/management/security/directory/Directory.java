@@ -88,10 +88,8 @@ public final class Directory implements IdentityProvider {
         Credentials.checkPassword(password);
         DirectorySettings settings =
                 settings()
-                        .orElseThrow(
-                                () ->
-                                        Reason.WRONG_SECRET.because(
-                                                "LDAP_OFF", "LDAP sign-in is off"));
+                        .orElseThrow(() ->
+                                Reason.WRONG_SECRET.because("LDAP_OFF", "LDAP sign-in is off"));
         if (!signIns.tryAcquire()) {
             throw Reason.FAILED.because(
                     "LDAP_BUSY",

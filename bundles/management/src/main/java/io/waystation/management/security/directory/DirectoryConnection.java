@@ -70,7 +70,7 @@ final class DirectoryConnection implements AutoCloseable {
                 new DirectoryConnection(DirectoryServer.parse(url), settings, outbound);
         try {
             opened.connect(report);
-            Text unused = report.step("bind", opened::bindAsService, account -> account);
+            Text _ = report.step("bind", opened::bindAsService, account -> account);
             return opened;
         } catch (RuntimeException e) {
             opened.close();
@@ -134,7 +134,7 @@ final class DirectoryConnection implements AutoCloseable {
 
     private Text bindAsService() {
         try {
-            var unused = connection.bind(settings.bindDn(), settings.bindPassword());
+            var _ = connection.bind(settings.bindDn(), settings.bindPassword());
             return settings.bindDn().isEmpty()
                     ? Text.of("LDAP_ANONYMOUS", "Anonymous access")
                     : Text.plain(settings.bindDn());
@@ -153,7 +153,7 @@ final class DirectoryConnection implements AutoCloseable {
     void verifyPassword(String dn, String password) {
         Credentials.checkPassword(password);
         try {
-            var unused = connection.bind(dn, password);
+            var _ = connection.bind(dn, password);
         } catch (LDAPException e) {
             if (REJECTIONS.contains(e.getResultCode())) {
                 throw Reason.WRONG_SECRET.because(
@@ -164,7 +164,7 @@ final class DirectoryConnection implements AutoCloseable {
             throw failed(
                     Text.of("LDAP_VERIFY_FAILED", "Cannot verify the password on {0}", server), e);
         }
-        Text unused = bindAsService();
+        Text _ = bindAsService();
     }
 
     /**

@@ -33,7 +33,7 @@ final class DirectoryProbe {
     TestReport run(String name, String password) {
         isUserPending = !name.isEmpty();
         for (String server : settings.servers()) {
-            TestReport unused = report.run(() -> test(server, name, password));
+            TestReport _ = report.run(() -> test(server, name, password));
         }
         return report.build();
     }
@@ -52,7 +52,7 @@ final class DirectoryProbe {
     }
 
     private void requireEntries(DirectoryConnection connection, String step, List<String> dns) {
-        List<String> unused =
+        List<String> _ =
                 report.step(
                         step,
                         () -> {
@@ -80,7 +80,7 @@ final class DirectoryProbe {
                                         .bySignInName(name),
                         DirectoryUser::dn);
         if (!password.isEmpty()) {
-            DirectoryUser unused =
+            DirectoryUser _ =
                     report.step(
                             "password",
                             () -> {
@@ -94,8 +94,7 @@ final class DirectoryProbe {
                         "groups",
                         () -> Memberships.mapped(connection, settings, user),
                         DirectoryProbe::join);
-        Grant unused =
-                report.step("role", () -> Memberships.grant(settings, groups), Grant::toString);
+        Grant _ = report.step("role", () -> Memberships.grant(settings, groups), Grant::toString);
     }
 
     private static String join(List<String> dns) {

@@ -142,10 +142,8 @@ public final class LdapSignIn {
         if (given != null) {
             return SettingsCheck.complete(given, stored);
         }
-        return stored.orElseThrow(
-                () ->
-                        Reason.NOT_FOUND.because(
-                                "LDAP_NOT_CONFIGURED", "LDAP sign-in is not configured"));
+        return stored.orElseThrow(() ->
+                Reason.NOT_FOUND.because("LDAP_NOT_CONFIGURED", "LDAP sign-in is not configured"));
     }
 
     /** Unreadable settings must not prevent their removal. */

@@ -58,11 +58,10 @@ final class Memberships {
     static Grant grant(DirectorySettings settings, List<String> mapped) {
         return settings.roles()
                 .grantOf(mapped::contains)
-                .orElseThrow(
-                        () ->
-                                Reason.NOT_ALLOWED.because(
-                                        "LDAP_NO_ROLE",
-                                        "The user is in no directory group that has a role"));
+                .orElseThrow(() ->
+                        Reason.NOT_ALLOWED.because(
+                                "LDAP_NO_ROLE",
+                                "The user is in no directory group that has a role"));
     }
 
     /** Walks up from the user with one search for each level. Skipping seen groups ends a cycle. */

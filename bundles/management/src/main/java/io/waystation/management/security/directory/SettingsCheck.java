@@ -133,7 +133,7 @@ final class SettingsCheck {
                                     + " the user name attribute")
                     .at("userFilter");
         }
-        Filter unused = userFilter(settings);
+        Filter _ = userFilter(settings);
     }
 
     static Filter userFilter(DirectorySettings settings) {
@@ -151,15 +151,14 @@ final class SettingsCheck {
     private static void checkGroups(DirectorySettings settings) {
         DN base =
                 dn(settings.groupBase())
-                        .orElseThrow(
-                                () ->
-                                        Reason.INVALID
-                                                .because(
-                                                        "LDAP_GROUP_BASE",
-                                                        "The group base must be a distinguished"
-                                                                + " name, such as"
-                                                                + " ou=groups,dc=example,dc=com")
-                                                .at("groupBase"));
+                        .orElseThrow(() ->
+                                Reason.INVALID
+                                        .because(
+                                                "LDAP_GROUP_BASE",
+                                                "The group base must be a distinguished"
+                                                        + " name, such as"
+                                                        + " ou=groups,dc=example,dc=com")
+                                        .at("groupBase"));
         settings.roles().validate();
         for (String group : settings.roles().groups()) {
             if (dn(group).filter(dn -> dn.isDescendantOf(base, true)).isEmpty()) {

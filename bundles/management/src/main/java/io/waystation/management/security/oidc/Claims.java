@@ -20,19 +20,17 @@ final class Claims {
      */
     static Optional<List<String>> strings(Map<?, ?> claims, String path) {
         return Optional.ofNullable(find(claims, path))
-                .map(
-                        value ->
-                                switch (value) {
-                                    case Collection<?> array -> array;
-                                    case Map<?, ?> object -> object.keySet();
-                                    default -> List.of(value);
-                                })
-                .map(
-                        values ->
-                                values.stream()
-                                        .filter(String.class::isInstance)
-                                        .map(String.class::cast)
-                                        .toList());
+                .map(value ->
+                        switch (value) {
+                            case Collection<?> array -> array;
+                            case Map<?, ?> object -> object.keySet();
+                            default -> List.of(value);
+                        })
+                .map(values ->
+                        values.stream()
+                                .filter(String.class::isInstance)
+                                .map(String.class::cast)
+                                .toList());
     }
 
     /** Returns a claim if it is a string that is not blank. */

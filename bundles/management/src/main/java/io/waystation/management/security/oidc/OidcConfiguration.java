@@ -99,12 +99,10 @@ public final class OidcConfiguration {
                                 Reason.CONFLICT, features.obstacle(FeatureLevel.V3, TARGET));
                     }
                     settings.validate();
-                    shared.change(
-                            seen -> {
-                                settings.roles().requireRoles(seen);
-                                return StoredOidc.changes(
-                                        StoredOidc.withSavedSecret(seen, settings));
-                            });
+                    shared.change(seen -> {
+                        settings.roles().requireRoles(seen);
+                        return StoredOidc.changes(StoredOidc.withSavedSecret(seen, settings));
+                    });
                 });
     }
 
@@ -162,10 +160,9 @@ public final class OidcConfiguration {
 
     private OidcSettings saved() {
         return StoredOidc.read(shared.current())
-                .orElseThrow(
-                        () ->
-                                Reason.INVALID.because(
-                                        "OIDC_NOT_CONFIGURED", "OpenID Connect is not configured"));
+                .orElseThrow(() ->
+                        Reason.INVALID.because(
+                                "OIDC_NOT_CONFIGURED", "OpenID Connect is not configured"));
     }
 
     private URI redirectUriOr(String given) {

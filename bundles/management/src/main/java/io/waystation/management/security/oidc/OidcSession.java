@@ -137,16 +137,8 @@ public final class OidcSession {
         ClientID client = new ClientID(signedInWith.clientId());
         JWT hint = idToken.serialize().length() <= HINT_CHARS_MAX ? idToken : null;
         return Optional.ofNullable(endSessionEndpoint)
-                .map(
-                        endpoint ->
-                                new LogoutRequest(
-                                                endpoint,
-                                                hint,
-                                                null,
-                                                client,
-                                                redirectUri,
-                                                null,
-                                                null)
-                                        .toURI());
+                .map(endpoint ->
+                        new LogoutRequest(endpoint, hint, null, client, redirectUri, null, null)
+                                .toURI());
     }
 }

@@ -140,11 +140,9 @@ public final class OpenIdConnect implements IdentityProvider {
     }
 
     private OidcClient requireClient() {
-        return client().orElseThrow(
-                        () ->
-                                new OidcException(
-                                        Kind.DISABLED,
-                                        Text.of("OIDC_OFF", "OpenID Connect is turned off")));
+        return client().orElseThrow(() ->
+                new OidcException(
+                        Kind.DISABLED, Text.of("OIDC_OFF", "OpenID Connect is turned off")));
     }
 
     /** Returns the client for the current settings. It and its cache last until they change. */
@@ -169,13 +167,9 @@ public final class OpenIdConnect implements IdentityProvider {
                     before.filter(client -> client.http().outbound().equals(outbound));
             return StoredOidc.read(current)
                     .filter(OidcSettings::enabled)
-                    .map(
-                            settings ->
-                                    reusable.filter(client -> client.settings().equals(settings))
-                                            .orElseGet(
-                                                    () ->
-                                                            OidcClient.of(
-                                                                    settings, outbound, clock)));
+                    .map(settings ->
+                            reusable.filter(client -> client.settings().equals(settings))
+                                    .orElseGet(() -> OidcClient.of(settings, outbound, clock)));
         } catch (ManagementException e) {
             // The sign-in page must still open for local users.
             LOG.error("OpenID Connect is off until it is configured again: {}", e.getMessage());

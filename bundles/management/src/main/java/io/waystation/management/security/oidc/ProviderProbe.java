@@ -46,24 +46,23 @@ final class ProviderProbe {
      * @param accessToken a token to check as the API would; empty to omit that step
      */
     TestReport run(URI redirectUri, String accessToken) {
-        return report.run(
-                () -> {
-                    OIDCProviderMetadata metadata =
-                            step(
-                                    "discovery",
-                                    client.discovery()::fetchMetadata,
-                                    found -> found.getIssuer().getValue());
-                    check("signing-keys", () -> keys(client.discovery().fetchKeys(metadata)));
-                    check("client", () -> credentials(attempts.begin(redirectUri)));
-                    check("redirect-uri", () -> redirect(attempts.begin(redirectUri)));
-                    if (!accessToken.isEmpty()) {
-                        check("access-token", () -> describe(client.bearer(accessToken)));
-                    }
-                });
+        return report.run(() -> {
+            OIDCProviderMetadata metadata =
+                    step(
+                            "discovery",
+                            client.discovery()::fetchMetadata,
+                            found -> found.getIssuer().getValue());
+            check("signing-keys", () -> keys(client.discovery().fetchKeys(metadata)));
+            check("client", () -> credentials(attempts.begin(redirectUri)));
+            check("redirect-uri", () -> redirect(attempts.begin(redirectUri)));
+            if (!accessToken.isEmpty()) {
+                check("access-token", () -> describe(client.bearer(accessToken)));
+            }
+        });
     }
 
     private void check(String name, Supplier<?> work) {
-        Object unused = step(name, work, detail -> detail);
+        Object _ = step(name, work, detail -> detail);
     }
 
     private <T> T step(String name, Supplier<T> work, Function<T, ?> detail) {

@@ -27,11 +27,10 @@ final class StoredOidc {
     /** Returns the settings. Their secret is null if this node cannot decrypt it. */
     static Optional<OidcSettings> read(KeyValues shared) {
         return SETTINGS.read(shared)
-                .map(
-                        settings ->
-                                settings.clientSecret() == null
-                                        ? settings.withSecret(SECRET.read(shared).orElse(null))
-                                        : settings);
+                .map(settings ->
+                        settings.clientSecret() == null
+                                ? settings.withSecret(SECRET.read(shared).orElse(null))
+                                : settings);
     }
 
     /**

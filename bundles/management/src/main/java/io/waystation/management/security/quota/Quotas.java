@@ -85,10 +85,9 @@ public final class Quotas {
                             Collection<List<ReplicaFacts>> reports =
                                     quotas.isEmpty() ? List.of() : reports();
                             return quotas.stream()
-                                    .map(
-                                            quota ->
-                                                    QuotaStatus.of(quota, reports)
-                                                            .restrictedTo(isPermitted))
+                                    .map(quota ->
+                                            QuotaStatus.of(quota, reports)
+                                                    .restrictedTo(isPermitted))
                                     .toList();
                         });
     }

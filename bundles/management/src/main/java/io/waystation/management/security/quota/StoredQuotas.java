@@ -61,13 +61,12 @@ public final class StoredQuotas {
     public static List<RateLimit> rateLimits(Map<String, String> shared) {
         return read(shared).stream()
                 .filter(quota -> quota.messagesPerSecond() > 0)
-                .map(
-                        quota ->
-                                new RateLimit(
-                                        quota.kind().limited(),
-                                        quota.name(),
-                                        quota.topic(),
-                                        quota.messagesPerSecond()))
+                .map(quota ->
+                        new RateLimit(
+                                quota.kind().limited(),
+                                quota.name(),
+                                quota.topic(),
+                                quota.messagesPerSecond()))
                 .toList();
     }
 

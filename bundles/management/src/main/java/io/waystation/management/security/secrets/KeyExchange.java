@@ -133,7 +133,7 @@ final class KeyExchange implements SecretCipher.Peers, AutoCloseable {
         // A locked node may have created a key of its own, which the passphrase cannot recover.
         ring.select(key);
         cipher.announceFoundKeys();
-        NodeOutcomes<Ids> unused = calls.callAll(STORE, new Keys(List.of(key.export())));
+        NodeOutcomes<Ids> _ = calls.callAll(STORE, new Keys(List.of(key.export())));
     }
 
     /** Returns a key, which is fetched from the connected nodes if this one lacks it. */
@@ -202,16 +202,15 @@ final class KeyExchange implements SecretCipher.Peers, AutoCloseable {
     private void fetch(List<String> missing) {
         calls.callAll(FETCH, new Ids(missing))
                 .responses()
-                .forEach(
-                        (node, response) -> {
-                            for (String exported : response.keys()) {
-                                SecretsKey key = SecretsKey.parse(exported);
-                                if (missing.contains(key.id()) && ring.find(key.id()).isEmpty()) {
-                                    boolean unusedIfInMemory = ring.add(key);
-                                    LOG.info("Received the key {} from node {}", key.id(), node);
-                                }
-                            }
-                        });
+                .forEach((node, response) -> {
+                    for (String exported : response.keys()) {
+                        SecretsKey key = SecretsKey.parse(exported);
+                        if (missing.contains(key.id()) && ring.find(key.id()).isEmpty()) {
+                            boolean unusedIfInMemory = ring.add(key);
+                            LOG.info("Received the key {} from node {}", key.id(), node);
+                        }
+                    }
+                });
         cipher.announceFoundKeys();
     }
 

@@ -60,7 +60,7 @@ final class KeyUse {
             return KEY_ID.matcher(Files.readString(file, StandardCharsets.ISO_8859_1))
                     .results()
                     .map(match -> match.group(1));
-        } catch (NoSuchFileException unused) {
+        } catch (NoSuchFileException _) {
             return Stream.empty();
         } catch (IOException e) {
             throw Rejection.FILE_UNREADABLE.exception(file, e).causedBy(e);

@@ -130,7 +130,7 @@ public final class NodeSecrets implements CipherSource, NodeAlarmSource {
     }
 
     private void reopen() {
-        SecretView unused = reader.open(latest);
+        SecretView _ = reader.open(latest);
     }
 
     private void onSnapshot(MetadataSnapshot snapshot) {
@@ -139,7 +139,7 @@ public final class NodeSecrets implements CipherSource, NodeAlarmSource {
         SecretView view = reader.open(snapshot.keyValues());
         Map<String, String> due = maintain(view);
         if (!due.isEmpty()) {
-            boolean unused =
+            boolean _ =
                     controller.change(
                             view.stored().revision(),
                             cipher.encrypt(view, due, features.level(), true));

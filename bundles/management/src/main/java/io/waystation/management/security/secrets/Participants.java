@@ -45,21 +45,19 @@ record Participants(
 
     /** Like {@link #await}, until the work succeeds for every node in one pass. */
     void awaitEach(Consumer<String> work) throws InterruptedException {
-        await(
-                () -> {
-                    List<String> nodes = names();
-                    List<String> silent =
-                            nodes.stream().filter(node -> !calls.isReachable(node)).toList();
-                    if (!silent.isEmpty()) {
-                        throw Reason.FAILED.because(
-                                "ROTATION_AWAITS_NODES",
-                                "Waiting for unreachable nodes: {0}. Start them, or rotate again"
-                                        + " and exclude them. A node that was excluded before also"
-                                        + " needs a new join token",
-                                String.join(", ", silent));
-                    }
-                    nodes.forEach(node -> run(work, node));
-                });
+        await(() -> {
+            List<String> nodes = names();
+            List<String> silent = nodes.stream().filter(node -> !calls.isReachable(node)).toList();
+            if (!silent.isEmpty()) {
+                throw Reason.FAILED.because(
+                        "ROTATION_AWAITS_NODES",
+                        "Waiting for unreachable nodes: {0}. Start them, or rotate again"
+                                + " and exclude them. A node that was excluded before also"
+                                + " needs a new join token",
+                        String.join(", ", silent));
+            }
+            nodes.forEach(node -> run(work, node));
+        });
     }
 
     private static void run(Consumer<String> work, String node) {

@@ -68,20 +68,17 @@ record RotationJob(
     private void rotateKey(Participants nodes, RotationInput input) throws InterruptedException {
         // A node that saw the key's id before the key would refuse its clients until it has fetched
         // it.
-        nodes.awaitEach(
-                node -> {
-                    if (!secrets.exchange().storeOn(node, key(input.keyId()))) {
-                        throw Reason.FAILED.because(
-                                "ROTATION_KEY_NOT_STORED", "It cannot write its key file");
-                    }
-                });
-        nodes.await(
-                () ->
-                        store.changeStored(
-                                view -> {
-                                    nodes.execution().check();
-                                    return switchKey(view, input);
-                                }));
+        nodes.awaitEach(node -> {
+            if (!secrets.exchange().storeOn(node, key(input.keyId()))) {
+                throw Reason.FAILED.because(
+                        "ROTATION_KEY_NOT_STORED", "It cannot write its key file");
+            }
+        });
+        nodes.await(() ->
+                store.changeStored(view -> {
+                    nodes.execution().check();
+                    return switchKey(view, input);
+                }));
         if (!store.view().keyId().equals(input.keyId())) {
             throw Reason.CONFLICT.because(
                     "ROTATION_PASSPHRASE_CHANGED",
@@ -89,16 +86,15 @@ record RotationJob(
                             + " rotation again");
         }
         // Each node encrypts again whatever is not under the cluster's key.
-        nodes.awaitEach(
-                node -> {
-                    String file = calls.call(node, KeyUse.OUTDATED_FILE, input.keyId());
-                    if (!file.isEmpty()) {
-                        throw Reason.FAILED.because(
-                                "ROTATION_AWAITS_FILE",
-                                "It has not encrypted data/{0} with the new key yet",
-                                file);
-                    }
-                });
+        nodes.awaitEach(node -> {
+            String file = calls.call(node, KeyUse.OUTDATED_FILE, input.keyId());
+            if (!file.isEmpty()) {
+                throw Reason.FAILED.because(
+                        "ROTATION_AWAITS_FILE",
+                        "It has not encrypted data/{0} with the new key yet",
+                        file);
+            }
+        });
     }
 
     /** Changes the key and its recovery together, so that the passphrase works at all times. */
@@ -118,10 +114,9 @@ record RotationJob(
     private SecretsKey key(String id) {
         return secrets.exchange()
                 .find(id)
-                .orElseThrow(
-                        () ->
-                                Reason.FAILED.because(
-                                        "ROTATION_KEY_LOST",
-                                        "No node has the new key. Start the rotation again"));
+                .orElseThrow(() ->
+                        Reason.FAILED.because(
+                                "ROTATION_KEY_LOST",
+                                "No node has the new key. Start the rotation again"));
     }
 }

@@ -195,11 +195,10 @@ public final class Secrets {
                             throw Rejection.NODE_MAY_HAVE_KEY.exception(silent);
                         }
                     }
-                    store.changeStored(
-                            view -> {
-                                node.keepCopy(view);
-                                return removal(view);
-                            });
+                    store.changeStored(view -> {
+                        node.keepCopy(view);
+                        return removal(view);
+                    });
                     return readStatus();
                 });
     }
@@ -215,12 +214,9 @@ public final class Secrets {
                 DISMISS_DISCARDED_SECRETS,
                 new Change("discarded secrets", before, ""),
                 () -> {
-                    store.change(
-                            now ->
-                                    SecretFeature.discardedIn(now).stream()
-                                            .collect(
-                                                    Collectors.toMap(
-                                                            SecretFeature::marker, _ -> "")));
+                    store.change(now ->
+                            SecretFeature.discardedIn(now).stream()
+                                    .collect(Collectors.toMap(SecretFeature::marker, _ -> "")));
                     return readStatus();
                 });
     }

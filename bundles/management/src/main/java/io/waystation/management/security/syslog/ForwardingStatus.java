@@ -42,12 +42,11 @@ public record ForwardingStatus(SyslogSettings settings, long backlog, List<Node>
         reports.stream()
                 .flatMap(report -> report.last().keySet().stream())
                 .distinct()
-                .forEach(
-                        log ->
-                                backlogs.merge(
-                                        log.substring(0, log.lastIndexOf('#')),
-                                        backlog(log, reports),
-                                        Long::sum));
+                .forEach(log ->
+                        backlogs.merge(
+                                log.substring(0, log.lastIndexOf('#')),
+                                backlog(log, reports),
+                                Long::sum));
         return new ForwardingStatus(
                 settings,
                 backlogs.values().stream().mapToLong(Long::longValue).sum(),
@@ -70,14 +69,8 @@ public record ForwardingStatus(SyslogSettings settings, long backlog, List<Node>
         return reports.stream()
                 .filter(report -> report.node().equals(node))
                 .findFirst()
-                .map(
-                        found ->
-                                new Node(
-                                        node,
-                                        found.state(),
-                                        backlog,
-                                        found.confirmedMs(),
-                                        found.error()))
+                .map(found ->
+                        new Node(node, found.state(), backlog, found.confirmedMs(), found.error()))
                 .orElseGet(() -> new Node(node, State.UNKNOWN, backlog, 0, Text.EMPTY));
     }
 }

@@ -106,28 +106,26 @@ final class SyslogConnection implements AutoCloseable {
     }
 
     void write(List<byte[]> messages) {
-        transfer(
-                () -> {
-                    OutputStream out = new BufferedOutputStream(socket().getOutputStream());
-                    for (byte[] message : messages) {
-                        settings.framing().write(out, message);
-                    }
-                    out.flush();
-                });
+        transfer(() -> {
+            OutputStream out = new BufferedOutputStream(socket().getOutputStream());
+            for (byte[] message : messages) {
+                settings.framing().write(out, message);
+            }
+            out.flush();
+        });
     }
 
     /** Waits for the given time, and fails if the receiver has closed the connection by then. */
     void requireOpenFor(Duration time) {
-        transfer(
-                () -> {
-                    plain.setSoTimeout((int) time.toMillis());
-                    try {
-                        readEnd();
-                        throw new IOException("closed by the receiver");
-                    } catch (SocketTimeoutException stillOpen) {
-                        plain.setSoTimeout(0);
-                    }
-                });
+        transfer(() -> {
+            plain.setSoTimeout((int) time.toMillis());
+            try {
+                readEnd();
+                throw new IOException("closed by the receiver");
+            } catch (SocketTimeoutException stillOpen) {
+                plain.setSoTimeout(0);
+            }
+        });
     }
 
     /**
@@ -135,11 +133,10 @@ final class SyslogConnection implements AutoCloseable {
      * 5425, section 4.4). A running receiver has then read everything before it.
      */
     void finish() {
-        transfer(
-                () -> {
-                    socket().shutdownOutput();
-                    readEnd();
-                });
+        transfer(() -> {
+            socket().shutdownOutput();
+            readEnd();
+        });
     }
 
     private void readEnd() throws IOException {
@@ -181,14 +178,13 @@ final class SyslogConnection implements AutoCloseable {
     /** Sockets have no timeout for writes, so a timer closes the socket under any operation. */
     private void run(Operation operation) throws IOException {
         CompletableFuture<Boolean> done = new CompletableFuture<>();
-        CompletableFuture<Boolean> unused =
+        CompletableFuture<Boolean> _ =
                 done.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
-                        .exceptionally(
-                                _ -> {
-                                    hasTimedOut = true;
-                                    close();
-                                    return false;
-                                });
+                        .exceptionally(_ -> {
+                            hasTimedOut = true;
+                            close();
+                            return false;
+                        });
         try {
             operation.run();
         } catch (IOException e) {

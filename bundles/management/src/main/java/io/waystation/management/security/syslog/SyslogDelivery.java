@@ -37,18 +37,17 @@ record SyslogDelivery(Duration settle, Duration timeout) {
         TestReport.Builder report = new TestReport.Builder();
         try (SyslogConnection witness = new SyslogConnection(target.settings(), timeout);
                 SyslogConnection data = new SyslogConnection(target.settings(), timeout)) {
-            return report.run(
-                    () -> {
-                        step(report, "connect", witness::connect);
-                        step(report, "tls", () -> witness.handshake(target.sockets(outbound)));
-                        step(report, "send", () -> send(data, target, outbound, batch));
-                        step(report, "confirm", () -> confirm(data, witness));
-                    });
+            return report.run(() -> {
+                step(report, "connect", witness::connect);
+                step(report, "tls", () -> witness.handshake(target.sockets(outbound)));
+                step(report, "send", () -> send(data, target, outbound, batch));
+                step(report, "confirm", () -> confirm(data, witness));
+            });
         }
     }
 
     private static void step(TestReport.Builder report, String name, Supplier<String> work) {
-        String unused = report.step(name, work, detail -> detail);
+        String _ = report.step(name, work, detail -> detail);
     }
 
     private static String send(

@@ -207,12 +207,11 @@ public final class SyslogForwarder implements NodeAlarmSource, AutoCloseable {
         String own = store.own();
         for (NodeReport peer : peers) {
             peer.confirmed()
-                    .forEach(
-                            (log, position) -> {
-                                if (!log.equals(own) || isInOwnLog(position)) {
-                                    confirmed.advance(log, position);
-                                }
-                            });
+                    .forEach((log, position) -> {
+                        if (!log.equals(own) || isInOwnLog(position)) {
+                            confirmed.advance(log, position);
+                        }
+                    });
         }
         confirmed.save();
     }

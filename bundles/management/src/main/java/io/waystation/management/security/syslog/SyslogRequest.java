@@ -144,9 +144,9 @@ public record SyslogRequest(
     private static boolean isHost(String text) {
         try {
             if (text.contains(":")) {
-                InetAddress unused = InetAddress.ofLiteral(text);
+                InetAddress _ = InetAddress.ofLiteral(text);
             } else {
-                SNIHostName unused = new SNIHostName(text);
+                SNIHostName _ = new SNIHostName(text);
             }
             return text.length() <= HOST_CHARS_MAX && text.matches("\\p{Graph}+");
         } catch (IllegalArgumentException e) {

@@ -40,12 +40,11 @@ record SyslogTarget(SyslogSettings settings, String generation, String clientKey
 
     static Optional<SyslogTarget> in(KeyValues shared) {
         return DOCUMENT.read(shared)
-                .map(
-                        stored ->
-                                new SyslogTarget(
-                                        stored.settings(),
-                                        stored.generation(),
-                                        KEY.read(shared).orElse("")));
+                .map(stored ->
+                        new SyslogTarget(
+                                stored.settings(),
+                                stored.generation(),
+                                KEY.read(shared).orElse("")));
     }
 
     Map<String, String> changes() {

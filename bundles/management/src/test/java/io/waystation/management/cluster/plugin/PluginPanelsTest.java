@@ -145,7 +145,7 @@ final class PluginPanelsTest {
         assertTrue(first.join(Duration.ofMinutes(1)));
         assertTrue(callers.isEmpty(), "polled once");
         proceed.release();
-        PluginPanel unused = shortTimeout.read().getFirst();
+        PluginPanel _ = shortTimeout.read().getFirst();
         assertNotEquals(first, callers.take(), "polled again");
     }
 }

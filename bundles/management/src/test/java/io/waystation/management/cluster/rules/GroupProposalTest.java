@@ -92,12 +92,8 @@ final class GroupProposalTest {
 
     @Test
     void everySettingHasAnOwner() {
-        SettingsCatalog.SECTIONS.forEach(
-                section ->
-                        section.settings()
-                                .forEach(
-                                        setting ->
-                                                assertNotNull(
-                                                        SettingsCatalog.ownerOf(setting.key()))));
+        SettingsCatalog.SECTIONS.forEach(section ->
+                section.settings()
+                        .forEach(setting -> assertNotNull(SettingsCatalog.ownerOf(setting.key()))));
     }
 }

@@ -93,7 +93,7 @@ final class AuditExchangeTest {
             assertEquals(Optional.empty(), AuditLog.firstBroken(second.store));
             assertEquals(List.of(new NodeId("n2")), first.exchange.peers());
 
-            boolean unused =
+            boolean _ =
                     first.database.update(
                             "update audit_record set hash = 'forged' where log = ? and number = ?",
                             first.store.own(),

@@ -47,11 +47,10 @@ class ApiTokenStoreTest {
         try (NodeMetadata metadata = NodeMetadata.standalone(directory)) {
             ApiTokenStore tokens = open(metadata);
             tokens.store()
-                    .change(
-                            _ ->
-                                    Map.of(
-                                            "token.42fc58478ebca99dabc84161073f44b8937ef4b2c05a4090cfeacc03250d02fc",
-                                            "scraper VIEWER admin 7"));
+                    .change(_ ->
+                            Map.of(
+                                    "token.42fc58478ebca99dabc84161073f44b8937ef4b2c05a4090cfeacc03250d02fc",
+                                    "scraper VIEWER admin 7"));
             assertEquals(Optional.of(TOKEN), tokens.find("wst_0"));
         }
     }

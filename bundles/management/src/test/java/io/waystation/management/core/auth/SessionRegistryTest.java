@@ -48,7 +48,7 @@ final class SessionRegistryTest {
         nowMs.incrementAndGet();
         sessions.use(first);
         for (int i = 2; i < SessionRegistry.SESSIONS_MAX + 1; i++) {
-            Session unused = sessions.begin(ADA, "127.0.0.1");
+            Session _ = sessions.begin(ADA, "127.0.0.1");
         }
         sessions.check(first);
         assertRejected(Reason.NOT_SIGNED_IN, () -> sessions.check(second));

@@ -55,13 +55,12 @@ final class SharedAccountsTest {
         firstAccounts.addFirst("ada", PASSWORD);
         IntStream.range(0, Accounts.FAILURES_MAX)
                 .parallel()
-                .forEach(
-                        i ->
-                                assertRejected(
-                                        Reason.WRONG_SECRET,
-                                        () ->
-                                                (i % 2 == 0 ? firstAccounts : secondAccounts)
-                                                        .signIn("ada", "wrong")));
+                .forEach(i ->
+                        assertRejected(
+                                Reason.WRONG_SECRET,
+                                () ->
+                                        (i % 2 == 0 ? firstAccounts : secondAccounts)
+                                                .signIn("ada", "wrong")));
         assertRejected(Reason.LOCKED, () -> firstAccounts.signIn("ada", PASSWORD));
         assertRejected(Reason.LOCKED, () -> secondAccounts.signIn("ada", PASSWORD));
     }

@@ -28,12 +28,11 @@ final class NodeServicesTest {
     }
 
     private ManagementFeature recording(String name) {
-        return new Started(
-                services -> {
-                    events.add("add " + name);
-                    services.onStarted(() -> events.add("start " + name));
-                    services.onStop(() -> events.add("stop " + name));
-                });
+        return new Started(services -> {
+            events.add("add " + name);
+            services.onStarted(() -> events.add("start " + name));
+            services.onStop(() -> events.add("stop " + name));
+        });
     }
 
     @Test

@@ -140,13 +140,12 @@ final class OperationRunnerTest {
         OperationRunner first = node("n1");
         OperationRunner second = node("n2");
         first.ledger()
-                .observe(
-                        shared -> {
-                            if (!OperationStore.hasRunning(shared)) {
-                                start(second, REPAIR, "");
-                            }
-                            return List.of();
-                        });
+                .observe(shared -> {
+                    if (!OperationStore.hasRunning(shared)) {
+                        start(second, REPAIR, "");
+                    }
+                    return List.of();
+                });
         assertBlocked(first, ROLLING_RESTART, "");
     }
 

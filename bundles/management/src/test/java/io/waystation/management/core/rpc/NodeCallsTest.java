@@ -207,10 +207,8 @@ final class NodeCallsTest {
             List<Future<?>> calls = new ArrayList<>();
             for (int i = 0; i < NodeCalls.CONCURRENT_REQUESTS_MAX; i++) {
                 calls.add(
-                        threads.submit(
-                                () ->
-                                        assertFails(
-                                                Reason.FAILED, "lost its connection", "n2", CALL)));
+                        threads.submit(() ->
+                                assertFails(Reason.FAILED, "lost its connection", "n2", CALL)));
             }
             running.await();
             assertFails(Reason.FAILED, "busy", "n2", CALL);

@@ -67,11 +67,9 @@ final class H2DatabaseTest {
         List<Future<?>> blocked = new ArrayList<>();
         try (ExecutorService threads = Executors.newCachedThreadPool()) {
             blocked.add(
-                    threads.submit(
-                            () ->
-                                    database.transaction(
-                                            connection ->
-                                                    takeNumber(connection, isTaken, isClosed))));
+                    threads.submit(() ->
+                            database.transaction(
+                                    connection -> takeNumber(connection, isTaken, isClosed))));
             isTaken.await();
             for (int i = 0; i < 4; i++) {
                 blocked.add(threads.submit(() -> store.append(entry)));
@@ -89,7 +87,7 @@ final class H2DatabaseTest {
     @Test
     void damageThatAQueryFindsRaisesAnAlarm(@TempDir Path directory) throws Exception {
         try (H2Database database = NodeMetadata.openDatabase(directory)) {
-            boolean unused =
+            boolean _ =
                     database.update(
                             "insert into key_value select x, space(900) from system_range(1, 500)");
         }
@@ -108,7 +106,7 @@ final class H2DatabaseTest {
             Connection connection, CountDownLatch isTaken, CountDownLatch isClosed)
             throws SQLException {
         try (Statement statement = connection.createStatement()) {
-            boolean unused = statement.execute("update audit_record set number = 2");
+            boolean _ = statement.execute("update audit_record set number = 2");
             isTaken.countDown();
             isClosed.await();
         } catch (InterruptedException e) {
@@ -122,7 +120,7 @@ final class H2DatabaseTest {
                         DriverManager.getConnection(
                                 "jdbc:h2:retry:" + directory.resolve("management"), "sa", "");
                 Statement statement = connection.createStatement()) {
-            boolean unused = statement.execute("set retention_time 0");
+            boolean _ = statement.execute("set retention_time 0");
         }
     }
 

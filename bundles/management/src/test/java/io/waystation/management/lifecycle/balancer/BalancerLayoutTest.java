@@ -74,15 +74,14 @@ final class BalancerLayoutTest {
                         new NodePort("n2", "", NodePort.State.UNKNOWN, "", -1));
         return new BalancerLayout(topology, Map.of(G1, first), Map.of("n2", 20_911), ports, other)
                 .listeners().stream()
-                        .map(
-                                each ->
-                                        "%s %s %s %s %s"
-                                                .formatted(
-                                                        each.name(),
-                                                        each.port(),
-                                                        each.otherPorts(),
-                                                        each.healthCheck(),
-                                                        each.targets()))
+                        .map(each ->
+                                "%s %s %s %s %s"
+                                        .formatted(
+                                                each.name(),
+                                                each.port(),
+                                                each.otherPorts(),
+                                                each.healthCheck(),
+                                                each.targets()))
                         .toList();
     }
 

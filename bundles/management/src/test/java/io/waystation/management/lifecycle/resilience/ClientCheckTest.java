@@ -76,10 +76,8 @@ final class ClientCheckTest {
                         Set.of(Set.of(placement)),
                         Set.of("balanced"))
                 .findings(detectionMs).stream()
-                        .map(
-                                finding ->
-                                        finding.kind().name().replace("CLIENTS_", "")
-                                                + finding.subjects())
+                        .map(finding ->
+                                finding.kind().name().replace("CLIENTS_", "") + finding.subjects())
                         .collect(Collectors.joining(" "));
     }
 }

@@ -85,22 +85,21 @@ final class ClusterHealthTest {
     private static ClusterHealth health(LinkObservation link, BrokerGroup... groups) {
         List<Node> nodes =
                 NAMES.stream()
-                        .map(
-                                id ->
-                                        new Node(
-                                                id,
-                                                id,
-                                                List.of(),
-                                                "",
-                                                Node.State.UP,
-                                                "",
-                                                0,
-                                                0,
-                                                true,
-                                                false,
-                                                false,
-                                                List.of(),
-                                                List.of()))
+                        .map(id ->
+                                new Node(
+                                        id,
+                                        id,
+                                        List.of(),
+                                        "",
+                                        Node.State.UP,
+                                        "",
+                                        0,
+                                        0,
+                                        true,
+                                        false,
+                                        false,
+                                        List.of(),
+                                        List.of()))
                         .toList();
         return ClusterHealth.of(nodes, List.of(groups), List.of(), link);
     }

@@ -123,15 +123,14 @@ final class DisasterCheckTest {
                 overview,
                 List.of(link),
                 Stream.of(nodes.split(" "))
-                        .map(
-                                node ->
-                                        new Sites.SiteNode(
-                                                node.replace("!", ""),
-                                                "host:1",
-                                                "n",
-                                                "z",
-                                                !node.startsWith("!"),
-                                                List.of()))
+                        .map(node ->
+                                new Sites.SiteNode(
+                                        node.replace("!", ""),
+                                        "host:1",
+                                        "n",
+                                        "z",
+                                        !node.startsWith("!"),
+                                        List.of()))
                         .toList(),
                 List.of());
     }

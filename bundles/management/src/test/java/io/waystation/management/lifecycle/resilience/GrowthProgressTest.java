@@ -76,14 +76,13 @@ final class GrowthProgressTest {
         ClusterLayout threeZones =
                 new ClusterLayout(
                         all.stream()
-                                .map(
-                                        id ->
-                                                new Member(
-                                                        id,
-                                                        id,
-                                                        List.of("nameserver", "broker"),
-                                                        Health.UP,
-                                                        true))
+                                .map(id ->
+                                        new Member(
+                                                id,
+                                                id,
+                                                List.of("nameserver", "broker"),
+                                                Health.UP,
+                                                true))
                                 .toList(),
                         all,
                         List.of(new GroupLayout("g1", all, all, "a", options, "")));

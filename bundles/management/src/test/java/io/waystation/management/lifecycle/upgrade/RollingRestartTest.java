@@ -36,10 +36,8 @@ class RollingRestartTest {
     private RollingPlan observe(RollingPlan.Selection selection) {
         List<String> inSync =
                 NODES.stream()
-                        .filter(
-                                node ->
-                                        !(restarted.contains(node)
-                                                && node.equals(lagsAfterRestart)))
+                        .filter(node ->
+                                !(restarted.contains(node) && node.equals(lagsAfterRestart)))
                         .toList();
         ClusterLayout layout =
                 new ClusterLayout(

@@ -106,12 +106,9 @@ final class MessagePagerTest {
         String cursor =
                 QueueRange.encode(
                         IntStream.range(0, ends.length)
-                                .mapToObj(
-                                        id ->
-                                                new QueueRange(
-                                                        new MessageQueue("t", "g1", id),
-                                                        0,
-                                                        ends[id]))
+                                .mapToObj(id ->
+                                        new QueueRange(
+                                                new MessageQueue("t", "g1", id), 0, ends[id]))
                                 .toList());
         List<MessagePage> pages = new ArrayList<>();
         while (!cursor.isEmpty()) {

@@ -36,7 +36,7 @@ final class QuarantineScanTest {
                             page.add(number);
                         }
                     };
-            boolean unused = LongStream.range(from, messages).allMatch(i -> scan.test(MESSAGE));
+            boolean _ = LongStream.range(from, messages).allMatch(i -> scan.test(MESSAGE));
             pages.add(page);
             from = scan.next();
         }

@@ -121,10 +121,8 @@ final class AlarmCatalogTest {
     void metricsTellASplitBrainFromLagAndKeepTheReleasedKinds() {
         List<Alarm> alarms =
                 Stream.of("DR_SPLIT_BRAIN", "DR_LAG", "OF_A_LATER_RELEASE")
-                        .map(
-                                name ->
-                                        Alarm.raisedBy(
-                                                "g1@n1", new ReplicaAlarm(name, "b", 0, "Text"), 0))
+                        .map(name ->
+                                Alarm.raisedBy("g1@n1", new ReplicaAlarm(name, "b", 0, "Text"), 0))
                         .toList();
         Monitoring monitoring = new Monitoring("n1", () -> true, List::of, InstantSource.system());
         monitoring.update(new Monitoring.Sample(0, List.of(), Map.of(), Map.of(), 0, alarms));

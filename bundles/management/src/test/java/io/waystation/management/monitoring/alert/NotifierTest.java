@@ -158,10 +158,9 @@ final class NotifierTest {
     private List<String> events() {
         return texts().stream()
                 .flatMap(String::lines)
-                .map(
-                        line ->
-                                line.replaceFirst(
-                                        "^Waystation Payments \\(site east\\), seen by n\\d: ", ""))
+                .map(line ->
+                        line.replaceFirst(
+                                "^Waystation Payments \\(site east\\), seen by n\\d: ", ""))
                 .filter(line -> !line.matches("\\d+ begun, \\d+ over"))
                 .toList();
     }

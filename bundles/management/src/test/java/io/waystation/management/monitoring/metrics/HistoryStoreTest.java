@@ -139,7 +139,7 @@ final class HistoryStoreTest {
         store = HistoryStore.open(directory.resolve("new"));
         Thread.currentThread().interrupt();
         List<Timeline.Line> read = store.read(Resolution.FINE, START_MS, STEP_MS, 1).lines();
-        boolean unused = Thread.interrupted();
+        boolean _ = Thread.interrupted();
         assertEquals(1, read.size());
         store.add(START_MS, Map.of(SENT, 1.0));
     }

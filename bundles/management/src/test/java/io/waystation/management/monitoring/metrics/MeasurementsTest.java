@@ -33,7 +33,7 @@ final class MeasurementsTest {
     void aGapInTheLogIsNeitherLagNorGrowth() {
         Measurements measurements = new Measurements();
         ReplicaFacts slave = report("n1", "slave", 900);
-        var unused = measurements.sample(0, Map.of("g1", List.of(report("n2", "master", 900))));
+        var _ = measurements.sample(0, Map.of("g1", List.of(report("n2", "master", 900))));
         ReplicaFacts master =
                 new ReplicaFacts(
                         "n2:10911",

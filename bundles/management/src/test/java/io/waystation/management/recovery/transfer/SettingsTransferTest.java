@@ -118,11 +118,10 @@ final class SettingsTransferTest {
         b.store.useLimitsOf(
                 ClusterFeatures.fixed(
                         FeatureLevel.V2, new ClusterId("0123456789abcdef0123456789abcdef")));
-        a.store.change(
-                seen ->
-                        IntStream.rangeClosed(0, SharedLimits.VALUES_MAX)
-                                .boxed()
-                                .collect(Collectors.toMap(i -> "client-user.u" + i, _ -> USER)));
+        a.store.change(seen ->
+                IntStream.rangeClosed(0, SharedLimits.VALUES_MAX)
+                        .boxed()
+                        .collect(Collectors.toMap(i -> "client-user.u" + i, _ -> USER)));
         a.put("client-certificates.mode", "required");
         a.link.merge(b.link.export(), true);
 

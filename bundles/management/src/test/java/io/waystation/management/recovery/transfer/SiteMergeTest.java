@@ -334,9 +334,8 @@ final class SiteMergeTest {
                     Stream.concat(
                                     Stream.of(SettingsSection.values()),
                                     Stream.of(BridgeSection.INSTANCE))
-                            .anyMatch(
-                                    section ->
-                                            !section.select(Map.of(type.key(), ADMIN)).isEmpty()),
+                            .anyMatch(section ->
+                                    !section.select(Map.of(type.key(), ADMIN)).isEmpty()),
                     type.name());
         }
     }

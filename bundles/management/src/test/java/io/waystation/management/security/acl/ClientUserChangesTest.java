@@ -232,11 +232,9 @@ final class ClientUserChangesTest {
         return ClientUserChanges.add(
                 values(),
                 accessKeys.stream()
-                        .map(
-                                key ->
-                                        new NewClientUser(
-                                                new ClientUser(key, false, Map.of(), Map.of()),
-                                                SECRET))
+                        .map(key ->
+                                new NewClientUser(
+                                        new ClientUser(key, false, Map.of(), Map.of()), SECRET))
                         .toList(),
                 features);
     }

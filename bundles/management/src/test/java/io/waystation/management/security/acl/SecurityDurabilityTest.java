@@ -110,18 +110,16 @@ final class SecurityDurabilityTest {
         Files.createDirectories(home.resolve("data"));
         try (Node node = new Node(home)) {
             node.change(_ -> Map.of(TOKEN, "a token", "account.ada", "hash-of-ada"));
-            node.change(
-                    seen ->
-                            ClientUserChanges.add(
-                                    seen,
-                                    List.of(new NewClientUser(user("shop"), "secret-of-the-shop")),
-                                    ClusterFeatures.latest()));
-            node.change(
-                    seen ->
-                            ClientUserChanges.add(
-                                    seen,
-                                    List.of(new NewClientUser(user("former"), "a-former-secret")),
-                                    ClusterFeatures.latest()));
+            node.change(seen ->
+                    ClientUserChanges.add(
+                            seen,
+                            List.of(new NewClientUser(user("shop"), "secret-of-the-shop")),
+                            ClusterFeatures.latest()));
+            node.change(seen ->
+                    ClientUserChanges.add(
+                            seen,
+                            List.of(new NewClientUser(user("former"), "a-former-secret")),
+                            ClusterFeatures.latest()));
         }
     }
 
@@ -151,10 +149,9 @@ final class SecurityDurabilityTest {
             List<SharedSettings.Section> restricted =
                     settings.export().stream()
                             .filter(each -> each.name().equals("CLIENT_USERS"))
-                            .map(
-                                    each ->
-                                            new SharedSettings.Section(
-                                                    each.name(), Long.MAX_VALUE / 2, each.values()))
+                            .map(each ->
+                                    new SharedSettings.Section(
+                                            each.name(), Long.MAX_VALUE / 2, each.values()))
                             .toList();
             node.change(seen -> ClientUserChanges.control(seen, false));
             assertFalse(node.access.rules().isOn());
@@ -233,7 +230,7 @@ final class SecurityDurabilityTest {
 
     @Test
     void aDamagedImageRefusesClientsEvenWithoutTheMarker() throws IOException {
-        KeyValues unused = restrictAccess();
+        KeyValues _ = restrictAccess();
         damage(home.resolve(IMAGE), "flip");
         damage(home.resolve(SPARE), "empty");
         Files.delete(home.resolve(ClientAccess.MARKER));
@@ -251,7 +248,7 @@ final class SecurityDurabilityTest {
     @Test
     void beforeFinalizationClientUsersSurviveTheLossOfTheAccounts() throws IOException {
         useLevel(3);
-        KeyValues unused = restrictAccess();
+        KeyValues _ = restrictAccess();
         damage(home.resolve(DATABASE), "zero");
         damage(home.resolve(KEY_VALUES), "zero");
         try (Node node = new Node(home)) {
@@ -264,7 +261,7 @@ final class SecurityDurabilityTest {
 
     @Test
     void anEmptiedDataDirectoryRefusesClientsUntilAnOperatorDecides() throws IOException {
-        KeyValues unused = restrictAccess();
+        KeyValues _ = restrictAccess();
         deleteTree(home.resolve("data"));
         Files.createDirectory(home.resolve("data"));
 
@@ -297,7 +294,7 @@ final class SecurityDurabilityTest {
     @Test
     void acceptsWhatThePreviousReleaseChangedAfterADowngrade() throws IOException, SQLException {
         useLevel(1);
-        KeyValues unused = restrictAccess();
+        KeyValues _ = restrictAccess();
         try (H2Database database = open(home)) {
             assertTrue(database.update("delete from key_value where name = 'access-control'"));
             assertTrue(database.update("update key_value_revision set revision = revision + 1"));

@@ -199,7 +199,7 @@ final class BearerTokenTest {
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             CompletionService<String> results = new ExecutorCompletionService<>(threads);
             for (int i = 0; i <= Discovery.WAITERS_MAX; i++) {
-                var unused = results.submit(() -> assertFails(Reason.FAILED, "", token));
+                var _ = results.submit(() -> assertFails(Reason.FAILED, "", token));
             }
             String first = results.take().get();
             assertTrue(first.startsWith("Too many requests"), first);

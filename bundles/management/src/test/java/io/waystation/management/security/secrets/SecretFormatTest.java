@@ -111,11 +111,10 @@ final class SecretFormatTest implements SecretCipher.Peers {
                         "n2,n3\n13ec88b539796ae9\n7 600000 ab key",
                         new RotationInput(
                                 List.of("n2", "n3"), "13ec88b539796ae9", "7 600000 ab key"))
-                .forEach(
-                        (text, input) -> {
-                            assertEquals(text, input.encode());
-                            assertEquals(input, RotationInput.decode(text));
-                        });
+                .forEach((text, input) -> {
+                    assertEquals(text, input.encode());
+                    assertEquals(input, RotationInput.decode(text));
+                });
     }
 
     @Test
@@ -134,7 +133,7 @@ final class SecretFormatTest implements SecretCipher.Peers {
         // A directory is unreadable even for root.
         Files.createDirectory(home.resolve(KeyRing.FILE));
         KeyRing ring = new KeyRing(home.resolve("data"));
-        SecretsKey unused = ring.current();
+        SecretsKey _ = ring.current();
         ring.reload();
         assertTrue(ring.problem().startsWith("Cannot read"), ring.problem());
 

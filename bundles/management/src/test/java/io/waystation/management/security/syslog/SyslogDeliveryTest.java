@@ -106,7 +106,7 @@ final class SyslogDeliveryTest {
     }
 
     private static void drain(SSLSocket socket) throws IOException {
-        long unused = socket.getInputStream().transferTo(OutputStream.nullOutputStream());
+        long _ = socket.getInputStream().transferTo(OutputStream.nullOutputStream());
         socket.close();
     }
 
@@ -126,7 +126,7 @@ final class SyslogDeliveryTest {
                             return true;
                         }
                     };
-            Future<Boolean> unused = threads.submit(session);
+            Future<Boolean> _ = threads.submit(session);
             String trusted = Pem.of(identity.orElseThrow().chain());
             SyslogSettings settings =
                     new SyslogSettings(

@@ -102,11 +102,8 @@ final class SyslogFormatsTest {
                 List.of(true, false, false),
                 List.of(request(" ::1 ", false), request("::1", true), request("siem", false))
                         .stream()
-                        .map(
-                                each ->
-                                        each.resolve(stored)
-                                                .generation()
-                                                .equals(stored.get().generation()))
+                        .map(each ->
+                                each.resolve(stored).generation().equals(stored.get().generation()))
                         .toList());
     }
 

@@ -31,7 +31,7 @@ final class ProtocolSettings {
                 if (!entry.matches("[a-z0-9]{1,32}@[0-9]+")) {
                     throw new IllegalArgumentException(entry);
                 }
-                Object unused = new ValueType.Port().parse(entry.substring(entry.indexOf('@') + 1));
+                Object _ = new ValueType.Port().parse(entry.substring(entry.indexOf('@') + 1));
             }
             return entries;
         }

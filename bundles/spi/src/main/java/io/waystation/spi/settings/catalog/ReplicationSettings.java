@@ -116,7 +116,7 @@ final class ReplicationSettings {
             if (!ADDRESS.matcher(text).matches() || WILDCARD.matcher(text).matches()) {
                 throw new IllegalArgumentException(text);
             }
-            Object unused = new ValueType.Endpoints().parse(text);
+            Object _ = new ValueType.Endpoints().parse(text);
             return text;
         }
 

@@ -135,12 +135,11 @@ public record TopicPolicy(
     /** Returns a copy of the policies among data settings, by pattern instead of by key. */
     public static <V> Map<String, V> byPattern(Map<String, V> settings) {
         Map<String, V> policies = new TreeMap<>();
-        settings.forEach(
-                (key, value) -> {
-                    if (key.startsWith(KEY_PREFIX)) {
-                        policies.put(key.substring(KEY_PREFIX.length()), value);
-                    }
-                });
+        settings.forEach((key, value) -> {
+            if (key.startsWith(KEY_PREFIX)) {
+                policies.put(key.substring(KEY_PREFIX.length()), value);
+            }
+        });
         return policies;
     }
 

@@ -102,11 +102,10 @@ public final class LogAssembly implements SnapshotAssembly {
                 long linkable = linkableBytes(segment);
                 linkableBytes += linkable;
                 tasks.add(verifyAndReuse(segment));
-                tasks.add(
-                        () -> {
-                            linkableBytes -= linkable;
-                            return true;
-                        });
+                tasks.add(() -> {
+                    linkableBytes -= linkable;
+                    return true;
+                });
             }
         }
         tasks.add(this::planRest);
@@ -255,11 +254,10 @@ public final class LogAssembly implements SnapshotAssembly {
             }
             before = fetch(from, to, Numbering.LOCAL);
         }
-        tasks.addFirst(
-                () -> {
-                    reusedBytes += own.bytes();
-                    return true;
-                });
+        tasks.addFirst(() -> {
+            reusedBytes += own.bytes();
+            return true;
+        });
         tasks.addFirst(reuse(piece));
         tasks.addFirst(pad(row.firstIndex() - 1));
         tasks.addFirst(before);
@@ -357,11 +355,10 @@ public final class LogAssembly implements SnapshotAssembly {
         write(log -> rows.addAll(log.finish()));
         reclaimed.endAt(rows.getFirst().basePosition(), firstFramesOrigin);
         tasks.add(reclaimed::step);
-        tasks.add(
-                () ->
-                        finish(
-                                Stream.concat(reclaimed.rows().stream(), rows.stream()).toList(),
-                                isRenumbered));
+        tasks.add(() ->
+                finish(
+                        Stream.concat(reclaimed.rows().stream(), rows.stream()).toList(),
+                        isRenumbered));
         return true;
     }
 

@@ -70,10 +70,9 @@ final class ReclaimedAssembly implements AutoCloseable {
         long limit = ranges.isEmpty() ? 0 : Math.min(commonPosition, endPosition);
         List<Path> paths =
                 Directories.list(local.resolve(StoredLog.SEGMENTS)).stream()
-                        .filter(
-                                path ->
-                                        SegmentRow.of(path).basePosition() < limit
-                                                && Files.exists(path.resolve(Segment.SEALED_FILE)))
+                        .filter(path ->
+                                SegmentRow.of(path).basePosition() < limit
+                                        && Files.exists(path.resolve(Segment.SEALED_FILE)))
                         .toList();
         for (SegmentFile segment : CommonLog.open(paths)) {
             // A rewrite after a fork may have dropped entries that are live at the source.

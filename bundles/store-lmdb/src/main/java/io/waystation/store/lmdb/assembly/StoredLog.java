@@ -136,16 +136,13 @@ public final class StoredLog implements SnapshotLog {
     @Override
     public Batch readReclaimed(long from, long to, int bytesMax) {
         return all.stream()
-                .filter(
-                        segment ->
-                                segment.row().basePosition() <= from
-                                        && to <= segment.end().position())
+                .filter(segment ->
+                        segment.row().basePosition() <= from && to <= segment.end().position())
                 .findFirst()
-                .orElseThrow(
-                        () ->
-                                new WaystationException(
-                                        Category.ERROR,
-                                        "The snapshot has no segment from " + from + " to " + to))
+                .orElseThrow(() ->
+                        new WaystationException(
+                                Category.ERROR,
+                                "The snapshot has no segment from " + from + " to " + to))
                 .readReclaimed(from, to, bytesMax);
     }
 

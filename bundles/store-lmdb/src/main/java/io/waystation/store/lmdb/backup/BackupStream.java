@@ -49,8 +49,7 @@ public final class BackupStream {
             }
             long position = BackupWriter.endPosition(snapshot);
             ManifestFile.write(snapshot, new Manifest(origin, position, addAll()));
-            String unused =
-                    sink.add(Manifest.FILE_NAME, snapshot.resolve(Manifest.FILE_NAME), _ -> {});
+            String _ = sink.add(Manifest.FILE_NAME, snapshot.resolve(Manifest.FILE_NAME), _ -> {});
             sink.describe(new SnapshotReader(snapshot).log());
             return new BackupSink.Result(origin, position);
         } catch (IOException e) {

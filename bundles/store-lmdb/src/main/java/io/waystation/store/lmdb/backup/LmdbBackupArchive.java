@@ -37,13 +37,12 @@ public final class LmdbBackupArchive implements BackupArchive, BackupSets, Backu
         List<Backup> backups = Backup.in(directory);
         BackupSet.in(directory).ifPresent(BackupSet::checkSettings);
         return backups.stream()
-                .map(
-                        backup ->
-                                new StoredBackup(
-                                        backup.directory(),
-                                        backup.origin(),
-                                        new BackupSummary(
-                                                backup.position(), backup.files(), backup.bytes())))
+                .map(backup ->
+                        new StoredBackup(
+                                backup.directory(),
+                                backup.origin(),
+                                new BackupSummary(
+                                        backup.position(), backup.files(), backup.bytes())))
                 .toList();
     }
 
@@ -118,7 +117,7 @@ public final class LmdbBackupArchive implements BackupArchive, BackupSets, Backu
 
     private static Backup verified(Path directory, BackupProgress progress) {
         Backup backup = Backup.in(directory).getFirst();
-        long unused = backup.verify(progress);
+        long _ = backup.verify(progress);
         return backup;
     }
 }

@@ -41,12 +41,11 @@ final class LogTail {
                 });
         // Check that no new master replaced frames during the copy. It is enough to check the last
         // frame of each term: if that frame still has the same term, no earlier frame has changed.
-        lastOfTerm.forEach(
-                (term, index) -> {
-                    if (!read(log, index).term().equals(term)) {
-                        throw replaced();
-                    }
-                });
+        lastOfTerm.forEach((term, index) -> {
+            if (!read(log, index).term().equals(term)) {
+                throw replaced();
+            }
+        });
     }
 
     private static LogFrame read(MessageLog log, long index) {

@@ -31,7 +31,7 @@ final class PartLoader implements Consumer<Path> {
             return;
         }
         loaded = null;
-        Path unused = source.fetch(directory.relativize(part).toString());
+        Path _ = source.fetch(directory.relativize(part).toString());
         manifest.files().stream()
                 .filter(file -> file.in(directory).startsWith(part))
                 .forEach(this::verify);

@@ -127,12 +127,11 @@ public final class RestorePoint {
         boolean[] continues = {true};
         backup.snapshot()
                 .visit(fromIndex, after.position, frame -> continues[0] = visitor.test(frame));
-        backup.visitTail(
-                frame -> {
-                    if (continues[0] && frame.index() >= fromIndex) {
-                        continues[0] = visitor.test(frame);
-                    }
-                });
+        backup.visitTail(frame -> {
+            if (continues[0] && frame.index() >= fromIndex) {
+                continues[0] = visitor.test(frame);
+            }
+        });
     }
 
     private static boolean isAfter(End end, Instant time) {

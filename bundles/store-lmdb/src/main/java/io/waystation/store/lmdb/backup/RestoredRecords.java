@@ -26,12 +26,11 @@ final class RestoredRecords implements BackupRecords {
     @Override
     public void readState(Consumer<StateTable> reader) {
         if (snapshot != null) {
-            StateMeta unused =
-                    snapshot.readState(
-                            (meta, table) -> {
-                                reader.accept(table);
-                                return meta;
-                            });
+            StateMeta _ =
+                    snapshot.readState((meta, table) -> {
+                        reader.accept(table);
+                        return meta;
+                    });
         }
     }
 
@@ -77,11 +76,10 @@ final class RestoredRecords implements BackupRecords {
     }
 
     private void visitReplayed(Consumer<BatchRecord> visitor) {
-        point.replay(
-                frame -> {
-                    if (frame.kind() == FrameKind.RECORD) {
-                        visitor.accept(BatchRecord.of(frame.payload()));
-                    }
-                });
+        point.replay(frame -> {
+            if (frame.kind() == FrameKind.RECORD) {
+                visitor.accept(BatchRecord.of(frame.payload()));
+            }
+        });
     }
 }

@@ -57,7 +57,7 @@ public final class Environment {
     private Environment(PageGuard guard, Env<ByteBuffer> env) {
         this.guard = guard;
         this.env = env;
-        this.database = env.openDbi((byte[]) null);
+        this.database = env.dbiBuilder().unnamed().defaultComparator().open();
     }
 
     /**
@@ -125,10 +125,11 @@ public final class Environment {
         thread.setContextClassLoader(Env.class.getClassLoader());
         try {
             Env<ByteBuffer> env =
-                    Env.create()
-                            .setMapSize(mapBytes)
-                            .setMaxReaders(READERS_MAX)
-                            .open(guard.directory().toFile(), flags);
+                    Env.builder()
+                            .mapSize(mapBytes)
+                            .maxReaders(READERS_MAX)
+                            .flags(flags)
+                            .open(guard.directory());
             try {
                 return new Environment(guard, env);
             } catch (LmdbException failed) {
@@ -189,7 +190,7 @@ public final class Environment {
             throw new WaystationException(Category.ERROR, "The store is closed");
         }
         try {
-            env.copy(target.toFile());
+            env.copy(target);
         } finally {
             release();
         }

@@ -66,7 +66,7 @@ public final class LmdbErrors {
     }
 
     private static int code(RuntimeException failure) {
-        return failure instanceof LmdbNativeException known ? known.getResultCode() : 0;
+        return failure instanceof LmdbNativeException known ? known.resultCode() : 0;
     }
 
     private static boolean isAlmostFull(Path directory) {

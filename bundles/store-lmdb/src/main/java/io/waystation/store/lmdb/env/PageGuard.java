@@ -148,7 +148,7 @@ public final class PageGuard {
         damage = found;
         checkedKeys = null;
         if (found != null) {
-            var unused = health.damaged(found.problem());
+            var _ = health.damaged(found.problem());
         }
     }
 

@@ -16,6 +16,7 @@ import java.nio.file.StandardOpenOption;
  * this class then reopens the file and repeats the operation at the same file offset. Only one
  * thread at a time may write.
  */
+@SuppressWarnings("ReferenceEquality") // identity is meant
 final class ChannelFile implements JournalFile {
     /**
      * The size of each write of a preallocation. Linux caches a file in units (folios) as large as
@@ -61,20 +62,19 @@ final class ChannelFile implements JournalFile {
     public void write(ByteBuffer[] sources, int count, long at) throws IOException {
         long end = at + remaining(sources, count);
         while (remaining(sources, count) > 0) {
-            uninterrupted(
-                    open -> {
-                        // Compute the file offset from the bytes left in the buffers, because an
-                        // interrupted call may have written some of them.
-                        long from = end - remaining(sources, count);
-                        if (open != positioned || from != position) {
-                            open.position(from);
-                        }
-                        positioned = null;
-                        long written = open.write(sources, 0, count);
-                        positioned = open;
-                        position = from + written;
-                        return written;
-                    });
+            uninterrupted(open -> {
+                // Compute the file offset from the bytes left in the buffers, because an
+                // interrupted call may have written some of them.
+                long from = end - remaining(sources, count);
+                if (open != positioned || from != position) {
+                    open.position(from);
+                }
+                positioned = null;
+                long written = open.write(sources, 0, count);
+                positioned = open;
+                position = from + written;
+                return written;
+            });
         }
     }
 
@@ -112,20 +112,18 @@ final class ChannelFile implements JournalFile {
                 unforced = 0;
             }
         }
-        uninterrupted(
-                open -> {
-                    open.force(true);
-                    return 0;
-                });
+        uninterrupted(open -> {
+            open.force(true);
+            return 0;
+        });
     }
 
     @Override
     public void force() throws IOException {
-        uninterrupted(
-                open -> {
-                    open.force(false);
-                    return 0;
-                });
+        uninterrupted(open -> {
+            open.force(false);
+            return 0;
+        });
     }
 
     @Override

@@ -156,16 +156,15 @@ final class ReclaimLoop implements Runnable {
     private List<Candidate> estimate(Map<Segment, Long> ends) {
         List<Candidate> candidates = new ArrayList<>();
         int surveysMax = surveys.size() + SURVEYS_PER_PASS;
-        ends.forEach(
-                (segment, end) -> {
-                    if (surveys.containsKey(segment) || surveys.size() < surveysMax) {
-                        try {
-                            candidates.add(estimate(segment, end));
-                        } catch (WaystationException | LmdbException failed) {
-                            postpone(List.of(segment), failed);
-                        }
-                    }
-                });
+        ends.forEach((segment, end) -> {
+            if (surveys.containsKey(segment) || surveys.size() < surveysMax) {
+                try {
+                    candidates.add(estimate(segment, end));
+                } catch (WaystationException | LmdbException failed) {
+                    postpone(List.of(segment), failed);
+                }
+            }
+        });
         return candidates;
     }
 

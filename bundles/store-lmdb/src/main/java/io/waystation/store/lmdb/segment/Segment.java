@@ -110,7 +110,7 @@ public final class Segment {
 
     void isolateMissing() {
         isUnsealable = true;
-        var unused = damaged("the file is missing or empty");
+        var _ = damaged("the file is missing or empty");
     }
 
     /**

@@ -111,30 +111,27 @@ public final class SegmentFile implements AutoCloseable {
      * segment's end position.
      */
     public long indexAfter(long position) {
-        return withView(
-                view -> {
-                    SegmentView.Chunk chunk = view.chunkFrom(position);
-                    long index =
-                            chunk == null ? -1 : view.indexOf(Math.max(position, chunk.position()));
-                    if (index < 0) {
-                        throw segment.damaged("the record after " + position + " is missing");
-                    }
-                    return index;
-                });
+        return withView(view -> {
+            SegmentView.Chunk chunk = view.chunkFrom(position);
+            long index = chunk == null ? -1 : view.indexOf(Math.max(position, chunk.position()));
+            if (index < 0) {
+                throw segment.damaged("the record after " + position + " is missing");
+            }
+            return index;
+        });
     }
 
     /** Visits the frames of a range that this segment holds, without reading their records. */
     public void visitHeaders(long fromIndex, long toIndex, HeaderVisitor visitor) {
         long first = Math.max(fromIndex, meta.firstIndex());
         long last = Math.min(toIndex, meta.lastIndex());
-        withView(
-                view -> {
-                    long index = first;
-                    while (index <= last) {
-                        index = visitTable(view.frameTable(index), index, last, visitor);
-                    }
-                    return index;
-                });
+        withView(view -> {
+            long index = first;
+            while (index <= last) {
+                index = visitTable(view.frameTable(index), index, last, visitor);
+            }
+            return index;
+        });
     }
 
     private static long visitTable(FrameTable table, long first, long last, HeaderVisitor visitor) {
@@ -158,20 +155,19 @@ public final class SegmentFile implements AutoCloseable {
     /** Reads frames as {@link SnapshotLog#read} does, but not beyond this segment. */
     public SnapshotLog.Batch read(long fromIndex, long toIndex, int bytesMax) {
         long last = Math.min(toIndex, meta.lastIndex());
-        return withView(
-                view -> {
-                    List<LogFrame> frames = new ArrayList<>();
-                    long bytes = 0;
-                    for (long index = fromIndex; index <= last && bytes < bytesMax; index++) {
-                        LogFrame frame = view.frame(index);
-                        if (frame == null) {
-                            throw segment.damaged("frame " + index + " is missing");
-                        }
-                        frames.add(frame);
-                        bytes += ChunkWriter.FRAME_LENGTH + frame.payload().remaining();
-                    }
-                    return new SnapshotLog.Batch(frames, offsetGaps(view, frames));
-                });
+        return withView(view -> {
+            List<LogFrame> frames = new ArrayList<>();
+            long bytes = 0;
+            for (long index = fromIndex; index <= last && bytes < bytesMax; index++) {
+                LogFrame frame = view.frame(index);
+                if (frame == null) {
+                    throw segment.damaged("frame " + index + " is missing");
+                }
+                frames.add(frame);
+                bytes += ChunkWriter.FRAME_LENGTH + frame.payload().remaining();
+            }
+            return new SnapshotLog.Batch(frames, offsetGaps(view, frames));
+        });
     }
 
     /** Reads records or excerpts as {@link SnapshotLog#readReclaimed} does. */

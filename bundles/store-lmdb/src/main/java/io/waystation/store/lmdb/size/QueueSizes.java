@@ -77,11 +77,8 @@ public final class QueueSizes {
         this.savedPosition =
                 Math.min(
                         appliedPosition,
-                        file.read(
-                                (queue, cached) ->
-                                        sizes.put(
-                                                queue,
-                                                new QueueSize(cached, this::startFirstPass))));
+                        file.read((queue, cached) ->
+                                sizes.put(queue, new QueueSize(cached, this::startFirstPass))));
     }
 
     /** Returns the size of a queue, to which the caller adds the messages from an offset on. */
@@ -138,7 +135,7 @@ public final class QueueSizes {
         for (long queue : storedQueues.get()) {
             QueueIndex index = indexes.apply(queue);
             // The first search may read every segment, which must not wait for a failover.
-            long unused = index.minOffset();
+            long _ = index.minOffset();
             if (!index.isMeasured()) {
                 uncounted.add(new Uncounted(queue, 0));
             }
@@ -173,7 +170,7 @@ public final class QueueSizes {
 
     private void schedule(Runnable step, long delayNs) {
         try {
-            Future<?> unused = executor.schedule(() -> run(step), delayNs, TimeUnit.NANOSECONDS);
+            Future<?> _ = executor.schedule(() -> run(step), delayNs, TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException closing) {
             log.debug("Measuring the queues is postponed to the next start");
         }

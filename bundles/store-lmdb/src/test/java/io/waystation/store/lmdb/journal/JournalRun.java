@@ -204,11 +204,10 @@ final class JournalRun {
     }
 
     void force() {
-        call(
-                () -> {
-                    journal.force();
-                    state = state.with(state.frames(), state.lastIndex());
-                });
+        call(() -> {
+            journal.force();
+            state = state.with(state.frames(), state.lastIndex());
+        });
     }
 
     private void vote() {
@@ -266,15 +265,14 @@ final class JournalRun {
      * Reopens the journal without closing it. If it was still open, this simulates a process crash.
      */
     void reopen() {
-        call(
-                () -> {
-                    journal = open();
-                    String difference = compareAll();
-                    if (difference != null) {
-                        throw new AssertionError("after a kill: " + difference);
-                    }
-                    state = state.with(state.frames(), state.lastIndex());
-                });
+        call(() -> {
+            journal = open();
+            String difference = compareAll();
+            if (difference != null) {
+                throw new AssertionError("after a kill: " + difference);
+            }
+            state = state.with(state.frames(), state.lastIndex());
+        });
     }
 
     private Journal open() {

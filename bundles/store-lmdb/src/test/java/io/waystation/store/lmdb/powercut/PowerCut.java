@@ -46,14 +46,12 @@ public final class PowerCut {
         this.dropped = dropped;
         image.directories().forEach(this::directory);
         image.files()
-                .forEach(
-                        (path, bytes) -> {
-                            Directory directory = directory(path.getParent());
-                            directory.names.put(name(path), new SimulatedFile(bytes));
-                            directory.durable.put(
-                                    name(path),
-                                    Objects.requireNonNull(directory.names.get(name(path))));
-                        });
+                .forEach((path, bytes) -> {
+                    Directory directory = directory(path.getParent());
+                    directory.names.put(name(path), new SimulatedFile(bytes));
+                    directory.durable.put(
+                            name(path), Objects.requireNonNull(directory.names.get(name(path))));
+                });
     }
 
     /**

@@ -320,10 +320,9 @@ public final class StraceLog {
                 call.name().equals("msync")
                         || open.containsKey(call.number(0))
                         || call.strings().stream()
-                                .anyMatch(
-                                        bytes ->
-                                                new String(bytes, StandardCharsets.UTF_8)
-                                                        .startsWith(disk.toString()));
+                                .anyMatch(bytes ->
+                                        new String(bytes, StandardCharsets.UTF_8)
+                                                .startsWith(disk.toString()));
         if (touchesDisk) {
             throw new IllegalStateException("not understood: " + call.name() + call.text());
         }

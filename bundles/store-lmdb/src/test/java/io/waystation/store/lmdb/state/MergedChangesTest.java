@@ -35,12 +35,11 @@ final class MergedChangesTest {
         }
 
         expected.subMap(start, new byte[] {2})
-                .forEach(
-                        (key, value) -> {
-                            Map.Entry<byte[], MemTable.Change> change = changes.next();
-                            assertArrayEquals(key, change.getKey());
-                            assertArrayEquals(value, change.getValue().value());
-                        });
+                .forEach((key, value) -> {
+                    Map.Entry<byte[], MemTable.Change> change = changes.next();
+                    assertArrayEquals(key, change.getKey());
+                    assertArrayEquals(value, change.getValue().value());
+                });
         assertNull(changes.next());
     }
 

@@ -22,7 +22,7 @@ final class StateEnvironmentTest {
         StateEnvironment state =
                 StateEnvironment.open(stateDirectory, 1 << 20, StoreHealth.ofCopy());
         Thread reopening = new Thread(state::reopen);
-        try (ReadView unused = state.read()) {
+        try (ReadView _ = state.read()) {
             reopening.start();
             while (reopening.isAlive() && reopening.getState() != Thread.State.TIMED_WAITING) {
                 Thread.onSpinWait();

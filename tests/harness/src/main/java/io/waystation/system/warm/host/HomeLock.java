@@ -33,7 +33,7 @@ final class HomeLock implements AutoCloseable {
 
     void acquire(Home home) {
         // This check drops the lock that the new one would conflict with.
-        boolean unused = NodeLock.isHeld(home);
+        boolean _ = NodeLock.isHeld(home);
         try (Arena memory = Arena.ofConfined()) {
             descriptor = call(OPEN, memory.allocateFrom(NodeLock.file(home).toString()), O_RDWR);
             // The other fields are zero, which selects the whole file.
@@ -48,7 +48,7 @@ final class HomeLock implements AutoCloseable {
     @Override
     public void close() {
         if (descriptor >= 0) {
-            int unused = call(CLOSE, descriptor);
+            int _ = call(CLOSE, descriptor);
         }
     }
 

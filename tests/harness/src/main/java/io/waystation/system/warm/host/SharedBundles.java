@@ -69,7 +69,7 @@ final class SharedBundles implements BundleSource, ModuleConnector {
         for (File child : Optional.ofNullable(file.listFiles()).orElse(new File[0])) {
             delete(child);
         }
-        boolean unused = file.delete();
+        boolean _ = file.delete();
     }
 
     @Override

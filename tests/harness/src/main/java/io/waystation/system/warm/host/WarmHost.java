@@ -117,7 +117,7 @@ public final class WarmHost implements NodeHost {
                         stop.run();
                     }
                 };
-        var unused = signal.thenRunAsync(stopIfRunning, WarmHost::startThread);
+        var _ = signal.thenRunAsync(stopIfRunning, WarmHost::startThread);
     }
 
     @Override

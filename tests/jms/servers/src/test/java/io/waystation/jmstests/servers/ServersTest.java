@@ -65,13 +65,9 @@ class ServersTest {
                 server;
                 TestCluster started =
                         new TestCluster(PROCESS, plan)
-                                .start(
-                                        nodes ->
-                                                assertDoesNotThrow(
-                                                        () ->
-                                                                deployWithoutBroker(
-                                                                        server,
-                                                                        nodes.nameServers())));
+                                .start(nodes ->
+                                        assertDoesNotThrow(() ->
+                                                deployWithoutBroker(server, nodes.nameServers())));
                 JMSContext context =
                         new WaystationConnectionFactory(started.url()).createContext();
                 XAJMSContext recovery =

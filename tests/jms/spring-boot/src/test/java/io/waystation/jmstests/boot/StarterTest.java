@@ -186,11 +186,10 @@ class StarterTest {
             JmsTemplate template = application.bean(JmsTemplate.class);
             var transactions =
                     new TransactionTemplate(application.bean(JtaTransactionManager.class));
-            transactions.executeWithoutResult(
-                    status -> {
-                        template.convertAndSend(name, "rolled back");
-                        status.setRollbackOnly();
-                    });
+            transactions.executeWithoutResult(status -> {
+                template.convertAndSend(name, "rolled back");
+                status.setRollbackOnly();
+            });
             transactions.executeWithoutResult(status -> template.convertAndSend(name, "committed"));
             template.setReceiveTimeout(30_000);
             assertEquals(

@@ -58,7 +58,7 @@ record GroupOptionDialogs(ConsoleView view, SettingsGrid grid, TargetSelect grou
                 .open(
                         "button.save",
                         () -> {
-                            long unused =
+                            long _ =
                                     view.operator()
                                             .feature(ClusterConfiguration.class)
                                             .change(plan.seenRevision(), changes);

@@ -63,13 +63,12 @@ public final class HistoryView extends ConsoleView {
                 .setHeader(getTranslation("configuration.changes"));
         autoSizeColumns(history);
         history.asSingleSelect()
-                .addValueChangeListener(
-                        event -> {
-                            if (event.getValue() != null) {
-                                from.setValue(event.getValue().number() - 1);
-                                to.setValue(event.getValue().number());
-                            }
-                        });
+                .addValueChangeListener(event -> {
+                    if (event.getValue() != null) {
+                        from.setValue(event.getValue().number() - 1);
+                        to.setValue(event.getValue().number());
+                    }
+                });
     }
 
     private Select<Long> revision(String id) {
@@ -122,7 +121,7 @@ public final class HistoryView extends ConsoleView {
                 .open(
                         "button.roll-back",
                         () -> {
-                            long unused =
+                            long _ =
                                     operator()
                                             .feature(ClusterConfiguration.class)
                                             .rollBack(plan.seenRevision(), revision);

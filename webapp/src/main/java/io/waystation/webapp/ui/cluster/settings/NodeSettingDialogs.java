@@ -54,7 +54,7 @@ record NodeSettingDialogs(ConsoleView view, SettingsGrid grid, TargetSelect node
                 .open(
                         "button.save",
                         () -> {
-                            SettingsPlan unused =
+                            SettingsPlan _ =
                                     view.operator()
                                             .feature(NodeSettings.class)
                                             .save(nodes, changes);
@@ -65,13 +65,12 @@ record NodeSettingDialogs(ConsoleView view, SettingsGrid grid, TargetSelect node
         return grid.rows()
                 .find(change.key())
                 .map(SettingState::declaration)
-                .map(
-                        setting ->
-                                new ChangePreview.Row(
-                                        change.node(),
-                                        SettingTexts.label(setting),
-                                        setting.readable(change.before()),
-                                        setting.readable(change.after())))
+                .map(setting ->
+                        new ChangePreview.Row(
+                                change.node(),
+                                SettingTexts.label(setting),
+                                setting.readable(change.before()),
+                                setting.readable(change.after())))
                 .orElse(
                         new ChangePreview.Row(
                                 change.node(), change.key(), change.before(), change.after()));

@@ -129,7 +129,7 @@ public final class NodeSettingsView extends LiveView<NodeSettingsView.Data> {
                 "option.restart",
                 restarts.settingsStatus(),
                 allowDowntime -> {
-                    RollingPlan unused =
+                    RollingPlan _ =
                             restarts.applySettings(allowDowntime, RollingUpgrades.NODE_TIMEOUT_S);
                 });
     }

@@ -63,10 +63,8 @@ final class SettingTexts {
         List<Value> known =
                 setting.values().stream()
                         .filter(value -> value.state() != State.NOT_REPORTED)
-                        .filter(
-                                value ->
-                                        value.state() != State.UNKNOWN
-                                                || !value.effective().isEmpty())
+                        .filter(value ->
+                                value.state() != State.UNKNOWN || !value.effective().isEmpty())
                         .toList();
         return summary(setting.declaration(), known, Value::effective);
     }

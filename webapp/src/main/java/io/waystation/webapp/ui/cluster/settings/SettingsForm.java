@@ -98,11 +98,10 @@ final class SettingsForm {
         List<String> saved =
                 state.values().stream()
                         .filter(value -> isOfGroups || value.state() != State.UNKNOWN)
-                        .map(
-                                value ->
-                                        value.state() == State.SUPERSEDED
-                                                ? value.effective()
-                                                : value.saved())
+                        .map(value ->
+                                value.state() == State.SUPERSEDED
+                                        ? value.effective()
+                                        : value.saved())
                         .distinct()
                         .toList();
         if (saved.size() == 1) {
@@ -126,12 +125,11 @@ final class SettingsForm {
                 () -> setting.accepts(input(field)),
                 "option.invalid",
                 SettingTexts.validValues(setting));
-        collectors.add(
-                changes -> {
-                    if (!Objects.equals(field.getValue(), initial)) {
-                        changes.put(setting.key(), input(field));
-                    }
-                });
+        collectors.add(changes -> {
+            if (!Objects.equals(field.getValue(), initial)) {
+                changes.put(setting.key(), input(field));
+            }
+        });
         fields.add(field);
         if (setting.equals(chosen.declaration())) {
             field.focus();

@@ -30,13 +30,12 @@ final class TargetSelect extends Select<String> {
         setItemLabelGenerator(name -> name.equals(ALL) ? all : name);
         setItems(ALL);
         setValue(ALL);
-        addValueChangeListener(
-                event -> {
-                    if (event.isFromClient() && event.getValue() != null) {
-                        selected = event.getValue();
-                        view.attempt(view::refresh);
-                    }
-                });
+        addValueChangeListener(event -> {
+            if (event.isFromClient() && event.getValue() != null) {
+                selected = event.getValue();
+                view.attempt(view::refresh);
+            }
+        });
     }
 
     void preset(BeforeEnterEvent event) {

@@ -96,7 +96,7 @@ public final class ResiliencePanel extends HorizontalLayout {
                 ResilienceReport result = operator.feature(Resilience.class).check();
                 boolean mayRepair = operator.may(Resilience.REPAIR_CLUSTER);
                 boolean maySpread = operator.may(ClusterSpread.SPREAD_CLUSTER);
-                Future<?> unused = ui.access(() -> show(result, mayRepair, maySpread));
+                Future<?> _ = ui.access(() -> show(result, mayRepair, maySpread));
                 LockSupport.parkNanos(POLL_INTERVAL.toNanos());
             }
         } catch (ManagementException | UIDetachedException sessionEnded) {
@@ -123,10 +123,9 @@ public final class ResiliencePanel extends HorizontalLayout {
                 mayRepair
                         && result.nodes() > 1
                         && kinds.stream()
-                                .anyMatch(
-                                        kind ->
-                                                kind != Finding.Kind.SINGLE_ZONE
-                                                        && !kind.concernsClients()
-                                                        && !kind.concernsDisasters()));
+                                .anyMatch(kind ->
+                                        kind != Finding.Kind.SINGLE_ZONE
+                                                && !kind.concernsClients()
+                                                && !kind.concernsDisasters()));
     }
 }

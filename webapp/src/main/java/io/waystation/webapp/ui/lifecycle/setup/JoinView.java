@@ -57,16 +57,14 @@ public final class JoinView extends VerticalLayout implements BeforeEnterObserve
         problem.addClassName("problem");
         problem.getElement().setAttribute("role", "alert");
         // Push updates need a signed-in user, so this page polls.
-        addAttachListener(
-                attached -> {
-                    UI ui = attached.getUI();
-                    var polling = ui.addPollListener(_ -> poll());
-                    addDetachListener(
-                            _ -> {
-                                polling.remove();
-                                ui.setPollInterval(-1);
-                            });
-                });
+        addAttachListener(attached -> {
+            UI ui = attached.getUI();
+            var polling = ui.addPollListener(_ -> poll());
+            addDetachListener(_ -> {
+                polling.remove();
+                ui.setPollInterval(-1);
+            });
+        });
     }
 
     @Override

@@ -94,11 +94,10 @@ public final class LoginView extends VerticalLayout
                                     name.getValue(),
                                     password.getValue(),
                                     CurrentUser.remoteAddress()));
-            getUI().ifPresent(
-                            ui -> {
-                                Location page = new Location(Links.requested(ui));
-                                ui.navigate(page.getPath(), page.getQueryParameters());
-                            });
+            getUI().ifPresent(ui -> {
+                Location page = new Location(Links.requested(ui));
+                ui.navigate(page.getPath(), page.getQueryParameters());
+            });
         } catch (ManagementException e) {
             password.clear();
             problem.setText(

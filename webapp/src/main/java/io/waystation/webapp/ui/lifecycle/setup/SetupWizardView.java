@@ -84,13 +84,12 @@ public final class SetupWizardView extends ConsoleView {
 
         strategy.setItemLabelGenerator(each -> getTranslation("guide.strategy." + each));
         strategy.addThemeName("vertical");
-        strategy.addValueChangeListener(
-                event ->
-                        strategy.setHelperText(
-                                getTranslation(
-                                        "single".equals(event.getValue())
-                                                ? "guide.clients.single"
-                                                : "guide.clients.replicated")));
+        strategy.addValueChangeListener(event ->
+                strategy.setHelperText(
+                        getTranslation(
+                                "single".equals(event.getValue())
+                                        ? "guide.clients.single"
+                                        : "guide.clients.replicated")));
         changes.setId("changes");
         title.setId("step");
         fields.setPadding(false);

@@ -72,7 +72,7 @@ public final class UpgradeView extends LiveView<UpgradeView.State> {
                 all ? "rolling.restart" : "rolling.upgrade",
                 upgrades.status(all),
                 allowDowntime -> {
-                    RollingPlan unused =
+                    RollingPlan _ =
                             upgrades.start(all, allowDowntime, RollingUpgrades.NODE_TIMEOUT_S);
                 });
     }

@@ -76,11 +76,10 @@ public final class JmsView extends LiveView<Runnable> {
         }
         tabs.add(getTranslation("jms.libraries"), new JmsClientLinks()).setId("libraries-tab");
         loaders.add(_ -> () -> {});
-        tabs.addSelectedChangeListener(
-                event -> {
-                    selected = tabs.getSelectedIndex();
-                    attempt(this::refresh);
-                });
+        tabs.addSelectedChangeListener(event -> {
+            selected = tabs.getSelectedIndex();
+            attempt(this::refresh);
+        });
         tabs.setSizeFull();
         add(tabs);
     }
@@ -88,11 +87,10 @@ public final class JmsView extends LiveView<Runnable> {
     private <T> void tab(String key, JmsTable<T> table, Function<Operator, List<T>> query) {
         table.grid.setSizeFull();
         tabs.add(getTranslation("jms." + key), table.grid).setId(key + "-tab");
-        loaders.add(
-                operator -> {
-                    List<T> rows = query.apply(operator);
-                    return () -> table.rows.show(rows);
-                });
+        loaders.add(operator -> {
+            List<T> rows = query.apply(operator);
+            return () -> table.rows.show(rows);
+        });
     }
 
     /** Fetches only the selected tab, because each list can be long. */

@@ -42,10 +42,8 @@ final class PolicyForm {
         pattern.setHelperText(view.getTranslation("jms.patternHelp"));
         JmsPolicy.builtIn().forEach((name, value) -> fields.put(name, field(name, value)));
         discardsExpired.setLabel(view.getTranslation("jms.discardExpired"));
-        discardsExpired.addValueChangeListener(
-                event ->
-                        Objects.requireNonNull(fields.get(EXPIRY_QUEUE))
-                                .setEnabled(!event.getValue()));
+        discardsExpired.addValueChangeListener(event ->
+                Objects.requireNonNull(fields.get(EXPIRY_QUEUE)).setEnabled(!event.getValue()));
         matchCount.setId("match-count");
         matches.setId("matches");
         matches.setHeight("9rem");
@@ -77,15 +75,14 @@ final class PolicyForm {
     }
 
     void create() {
-        pattern.addValueChangeListener(
-                event -> {
-                    pattern.setInvalid(false);
-                    matches.setItems(List.of());
-                    matchCount.setText("");
-                    if (!pattern.isEmpty()) {
-                        view.attemptIn(pattern, this::preview);
-                    }
-                });
+        pattern.addValueChangeListener(event -> {
+            pattern.setInvalid(false);
+            matches.setItems(List.of());
+            matchCount.setText("");
+            if (!pattern.isEmpty()) {
+                view.attemptIn(pattern, this::preview);
+            }
+        });
         pattern.setValueChangeMode(ValueChangeMode.LAZY);
         Set<String> taken =
                 view.operator().feature(JmsPolicies.class).list().stream()
@@ -144,12 +141,11 @@ final class PolicyForm {
 
     private void save() {
         Map<String, String> settings = new LinkedHashMap<>();
-        fields.forEach(
-                (name, field) -> {
-                    if (!field.getValue().isBlank()) {
-                        settings.put(name, field.getValue().strip());
-                    }
-                });
+        fields.forEach((name, field) -> {
+            if (!field.getValue().isBlank()) {
+                settings.put(name, field.getValue().strip());
+            }
+        });
         if (discardsExpired.getValue()) {
             settings.put(EXPIRY_QUEUE, "");
         }

@@ -133,9 +133,8 @@ public final class QuarantineView extends ConsoleView {
                     .append(body.text())
                     .append("\n\n");
             message.properties()
-                    .forEach(
-                            (name, value) ->
-                                    text.append(name).append(" = ").append(value).append('\n'));
+                    .forEach((name, value) ->
+                            text.append(name).append(" = ").append(value).append('\n'));
         }
         detail.setText(text.toString());
     }

@@ -78,7 +78,7 @@ final class RepublishDialog extends Dialog {
                                         tail.id(),
                                         isPreview,
                                         soFar -> {
-                                            Future<?> unused = ui.access(() -> show(soFar));
+                                            Future<?> _ = ui.access(() -> show(soFar));
                                             return !isClosed;
                                         }),
                 () -> submit.setVisible(isPreview));

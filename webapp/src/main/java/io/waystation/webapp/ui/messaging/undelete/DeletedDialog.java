@@ -127,13 +127,8 @@ public final class DeletedDialog {
     private void refresh() {
         rows.show(
                 kinds.stream()
-                        .flatMap(
-                                kind ->
-                                        view
-                                                .operator()
-                                                .feature(DeletedObjects.class)
-                                                .list(kind)
-                                                .stream())
+                        .flatMap(kind ->
+                                view.operator().feature(DeletedObjects.class).list(kind).stream())
                         .toList());
     }
 }

@@ -37,17 +37,16 @@ final class BackupChoiceForm {
         this.target = target;
         backup.setId("restore-choice");
         backup.setLabel(view.getTranslation("restore.backup"));
-        backup.setItemLabelGenerator(
-                each ->
-                        view.getTranslation(
-                                "restore.item",
-                                Formats.time(each.startedMs()),
-                                each.groups().size(),
-                                Formats.bytes(
-                                        each.groups().stream()
-                                                .mapToLong(AvailableBackup.Copy::bytes)
-                                                .sum()),
-                                each.series()));
+        backup.setItemLabelGenerator(each ->
+                view.getTranslation(
+                        "restore.item",
+                        Formats.time(each.startedMs()),
+                        each.groups().size(),
+                        Formats.bytes(
+                                each.groups().stream()
+                                        .mapToLong(AvailableBackup.Copy::bytes)
+                                        .sum()),
+                        each.series()));
         backup.setItems(backups);
         backup.setValue(AvailableBackup.preferred(backups));
         until.setHelperText(view.getTranslation("restore.untilHelp"));
@@ -92,7 +91,7 @@ final class BackupChoiceForm {
     }
 
     private void restoreTopic(String topic, String name) {
-        Operation unused =
+        Operation _ =
                 view.operator()
                         .feature(TopicRestores.class)
                         .start(

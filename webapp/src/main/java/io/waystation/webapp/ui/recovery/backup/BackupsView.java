@@ -69,7 +69,7 @@ public final class BackupsView extends LiveView<BackupsView.Snapshot> {
     }
 
     private void backUpNow() {
-        ClusterRun unused = operator().feature(ClusterBackups.class).backUpNow();
+        ClusterRun _ = operator().feature(ClusterBackups.class).backUpNow();
         refresh();
     }
 

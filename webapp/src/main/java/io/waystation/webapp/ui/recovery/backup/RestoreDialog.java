@@ -29,12 +29,11 @@ final class RestoreDialog {
         Div preview = new Div();
         preview.setId("preview");
         plan.obstacles()
-                .forEach(
-                        obstacle -> {
-                            Paragraph line = new Paragraph(ErrorMessages.translate(obstacle));
-                            line.addClassName("problem");
-                            preview.add(line);
-                        });
+                .forEach(obstacle -> {
+                    Paragraph line = new Paragraph(ErrorMessages.translate(obstacle));
+                    line.addClassName("problem");
+                    preview.add(line);
+                });
         preview.add(new Paragraph(summary(view, plan)));
         if (!plan.groups().isEmpty()) {
             preview.add(groups(plan), space(plan));

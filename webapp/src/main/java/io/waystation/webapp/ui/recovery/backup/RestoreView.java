@@ -108,10 +108,8 @@ public final class RestoreView extends LiveView<RestoreStatus> {
                     AvailableBackup.Listing listing =
                             operator().feature(Restores.class).backups(chosen);
                     listing.unreadable()
-                            .forEach(
-                                    line ->
-                                            unreadable.add(
-                                                    new Paragraph(ErrorMessages.translate(line))));
+                            .forEach(line ->
+                                    unreadable.add(new Paragraph(ErrorMessages.translate(line))));
                     if (listing.backups().isEmpty()) {
                         unreadable.add(new Paragraph(getTranslation("restore.none")));
                     } else {
@@ -125,7 +123,7 @@ public final class RestoreView extends LiveView<RestoreStatus> {
                 this,
                 operator().feature(Restores.class).preview(request),
                 confirmation -> {
-                    RestorePreview unused =
+                    RestorePreview _ =
                             operator().feature(Restores.class).start(request, confirmation);
                     RestartScreen.keepSignedIn();
                 });

@@ -68,13 +68,12 @@ record ChangeDialogs(ConsoleView view) {
                 () -> {
                     // Send only what the user edited, so that a concurrent change is not undone.
                     Map<String, String> edited = new TreeMap<>();
-                    fields.forEach(
-                            (setting, field) -> {
-                                String value = field.getValue().strip();
-                                if (!value.equals(current.get(setting))) {
-                                    edited.put(setting.key, value);
-                                }
-                            });
+                    fields.forEach((setting, field) -> {
+                        String value = field.getValue().strip();
+                        if (!value.equals(current.get(setting))) {
+                            edited.put(setting.key, value);
+                        }
+                    });
                     SitePlan nothing = new SitePlan(List.of(), List.of());
                     return edited.isEmpty()
                             ? request(
@@ -161,11 +160,9 @@ record ChangeDialogs(ConsoleView view) {
     static PlanForm.Plan translate(ConsoleView view, SitePlan plan) {
         return new PlanForm.Plan(
                 plan.steps().stream()
-                        .map(
-                                step ->
-                                        view.getTranslation(
-                                                "link.step." + step.kind(),
-                                                step.arguments().toArray()))
+                        .map(step ->
+                                view.getTranslation(
+                                        "link.step." + step.kind(), step.arguments().toArray()))
                         .toList(),
                 plan.obstacles());
     }

@@ -30,10 +30,8 @@ final class DifferencesPanel extends Div {
         list.removeAll();
         differences.stream()
                 .filter(each -> each.kind() != Kind.SITE_NOT_COMPARED)
-                .map(
-                        each ->
-                                getTranslation(
-                                        "resilience.finding." + each.kind(), "", each.subject()))
+                .map(each ->
+                        getTranslation("resilience.finding." + each.kind(), "", each.subject()))
                 .forEach(text -> list.add(new ListItem(text)));
         confirmCa.setVisible(
                 mayConfirm

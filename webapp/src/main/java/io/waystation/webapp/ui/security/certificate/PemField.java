@@ -40,12 +40,11 @@ final class PemField extends Div {
         text.setWidthFull();
         text.setMinRows(4);
         text.setMaxRows(8);
-        text.addValueChangeListener(
-                event -> {
-                    if (event.isFromClient()) {
-                        forgetFile();
-                    }
-                });
+        text.addValueChangeListener(event -> {
+            if (event.isFromClient()) {
+                forgetFile();
+            }
+        });
         add(upload, chosen, text);
     }
 

@@ -22,7 +22,7 @@ public record NodeRestart(ConsoleCommand command, String node, Duration timeout)
     /** Restarts the node; with {@code isNow}, without its wait for clients. */
     public void run(ApiClient client, boolean isNow) {
         long previousStartMs = nodeStatus(client).path("startedMs").asLong();
-        JsonNode unused =
+        JsonNode _ =
                 client.post(
                         "/nodes/" + ApiClient.encoded(node) + "/restart",
                         isNow ? Map.of("now", true) : Map.of());

@@ -66,11 +66,10 @@ record UpgradeDrain(ConsoleCommand command, String path, Duration nodeTimeout) {
 
     private void upgrade(ApiClient client, String node) {
         Awaiter awaiter =
-                new Awaiter(
-                        line -> {
-                            command.err().println(line);
-                            command.err().flush();
-                        });
+                new Awaiter(line -> {
+                    command.err().println(line);
+                    command.err().flush();
+                });
         for (JsonNode group :
                 client.post("/nodes/" + ApiClient.encoded(node) + "/hand-over", Map.of())) {
             if (!group.path("obstacle").asText().isEmpty()) {

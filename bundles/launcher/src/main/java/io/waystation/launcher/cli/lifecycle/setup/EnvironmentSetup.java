@@ -135,13 +135,11 @@ public final class EnvironmentSetup {
         // A lost settings file gets all variables again.
         Map<String, String> previous =
                 written.isEmpty() ? Map.of() : SettingsFile.values(record(home));
-        defaults.forEach(
-                (key, value) -> {
-                    if (Objects.equals(written.get(key), previous.get(key))
-                            || !written.containsKey(key)) {
-                        settings.putIfAbsent(key, value);
-                    }
-                });
+        defaults.forEach((key, value) -> {
+            if (Objects.equals(written.get(key), previous.get(key)) || !written.containsKey(key)) {
+                settings.putIfAbsent(key, value);
+            }
+        });
         try {
             write(home, settings, previous, written);
             return new Rest(answers, Map.of(), protection);
@@ -218,11 +216,9 @@ public final class EnvironmentSetup {
         Map<String, String> deliberate = new TreeMap<>(changes);
         deliberate
                 .entrySet()
-                .removeIf(
-                        change ->
-                                change.getValue().isEmpty()
-                                        && !isMissingFile(
-                                                previous.getOrDefault(change.getKey(), "")));
+                .removeIf(change ->
+                        change.getValue().isEmpty()
+                                && !isMissingFile(previous.getOrDefault(change.getKey(), "")));
         return deliberate;
     }
 
@@ -235,22 +231,20 @@ public final class EnvironmentSetup {
             Map<String, String> settings,
             Map<String, String> written) {
         Map<String, String> changes = new TreeMap<>();
-        previous.forEach(
-                (key, value) -> {
-                    if (!settings.containsKey(key) && value.equals(written.get(key))) {
-                        changes.put(key, "");
-                    }
-                });
-        settings.forEach(
-                (key, value) -> {
-                    if (!value.equals(previous.get(key))) {
-                        changes.put(key, value);
-                    } else if (!value.equals(written.get(key))) {
-                        System.out.printf(
-                                "NOTE %s is not used, because %s was changed later%n",
-                                SettingVariables.nameOf(key), key);
-                    }
-                });
+        previous.forEach((key, value) -> {
+            if (!settings.containsKey(key) && value.equals(written.get(key))) {
+                changes.put(key, "");
+            }
+        });
+        settings.forEach((key, value) -> {
+            if (!value.equals(previous.get(key))) {
+                changes.put(key, value);
+            } else if (!value.equals(written.get(key))) {
+                System.out.printf(
+                        "NOTE %s is not used, because %s was changed later%n",
+                        SettingVariables.nameOf(key), key);
+            }
+        });
         return changes;
     }
 }

@@ -53,7 +53,7 @@ record InitialValues(Map<String, String> answers) {
     }
 
     void trustProxies(ApiClient administrator) {
-        JsonNode unused =
+        JsonNode _ =
                 administrator.post("/settings", Map.of("TRUSTED_PROXIES", value(TRUSTED_PROXIES)));
     }
 
@@ -75,7 +75,7 @@ record InitialValues(Map<String, String> answers) {
     /** Completes a set-up that release 1.1.0 began, which created the account alone. */
     private void requireKeys(ApiClient administrator) {
         try {
-            JsonNode unused =
+            JsonNode _ =
                     administrator.post(
                             "/client-users",
                             Map.of(
@@ -89,7 +89,7 @@ record InitialValues(Map<String, String> answers) {
                 throw e;
             }
         }
-        JsonNode unused = administrator.post("/access-control", Map.of("on", true));
+        JsonNode _ = administrator.post("/access-control", Map.of("on", true));
     }
 
     private static String onlyGroup(ApiClient administrator) {

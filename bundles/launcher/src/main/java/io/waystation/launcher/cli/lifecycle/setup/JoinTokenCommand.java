@@ -70,7 +70,7 @@ public final class JoinTokenCommand extends CommandGroup {
         @Override
         public void run(ApiClient client) {
             try {
-                JsonNode unused =
+                JsonNode _ =
                         client.post(
                                 "/join-tokens/redeem",
                                 Map.of("joinToken", JoinCommand.read(joinToken)));

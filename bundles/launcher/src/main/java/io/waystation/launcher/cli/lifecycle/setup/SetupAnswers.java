@@ -153,10 +153,8 @@ record SetupAnswers(Map<String, String> values) {
     /** Returns the body of {@code POST /node-setup}. */
     Map<String, String> nodeRequest() {
         Map<String, String> request = new TreeMap<>();
-        FIELDS.forEach(
-                (key, field) ->
-                        Optional.ofNullable(values.get(key))
-                                .ifPresent(value -> request.put(field, value)));
+        FIELDS.forEach((key, field) ->
+                Optional.ofNullable(values.get(key)).ifPresent(value -> request.put(field, value)));
         return request;
     }
 

@@ -65,10 +65,8 @@ final class UnattendedSetup {
 
     private static void print(JsonNode changes) {
         changes.properties()
-                .forEach(
-                        change ->
-                                System.out.println(
-                                        change.getKey() + " = " + change.getValue().asText()));
+                .forEach(change ->
+                        System.out.println(change.getKey() + " = " + change.getValue().asText()));
     }
 
     void run(SetupAnswers answers) throws IOException {
@@ -93,8 +91,7 @@ final class UnattendedSetup {
                 return;
             }
             print(client.post(PATH, request));
-            JsonNode unused =
-                    client.post("/nodes/" + ApiClient.encoded(node) + "/restart", Map.of());
+            JsonNode _ = client.post("/nodes/" + ApiClient.encoded(node) + "/restart", Map.of());
         }
         node = awaitReady(readySince).node();
         try (ApiClient client = LocalApi.connect(home, timeout)) {
@@ -184,13 +181,11 @@ final class UnattendedSetup {
         String name = values.answers().getOrDefault(SetupAnswers.ADMIN_NAME, "admin");
         String password = values.answers().getOrDefault(SetupAnswers.ADMIN_PASSWORD, "");
         try {
-            persist(
-                    () -> {
-                        try (ApiClient administrator =
-                                LocalApi.connect(home, name, password, timeout)) {
-                            values.apply(administrator);
-                        }
-                    });
+            persist(() -> {
+                try (ApiClient administrator = LocalApi.connect(home, name, password, timeout)) {
+                    values.apply(administrator);
+                }
+            });
             return true;
         } catch (ApiException e) {
             if (e.isUnauthorized()) {
@@ -209,11 +204,8 @@ final class UnattendedSetup {
         boolean matches =
                 request.entrySet().stream()
                         .filter(field -> current.has(field.getKey()))
-                        .allMatch(
-                                field ->
-                                        current.path(field.getKey())
-                                                .asText()
-                                                .equals(field.getValue()));
+                        .allMatch(field ->
+                                current.path(field.getKey()).asText().equals(field.getValue()));
         if (matches && !current.path("standalone").asBoolean()) {
             if (request.containsKey(SetupAnswers.INVITATION)) {
                 System.out.println(
@@ -244,7 +236,7 @@ final class UnattendedSetup {
             Map<String, String> request = new TreeMap<>(initial.clientKeys());
             request.putAll(
                     Map.of("code", Files.readString(code), "name", name, "password", password));
-            JsonNode unused = client.post("/set-up", request);
+            JsonNode _ = client.post("/set-up", request);
             System.out.println("Created the administrator " + name + ".");
         } catch (NoSuchFileException | ApiException e) {
             if (!wasRequested && !(e instanceof ApiException failure && failure.isUnavailable())) {

@@ -113,11 +113,10 @@ public final class UndeleteCommand extends ConsoleCommand {
      */
     private static String targetOptions(CommandSpec command) {
         return Stream.of("--home", "--console", "--console-ca", "--user")
-                .flatMap(
-                        option ->
-                                given(command, option)
-                                        .map(value -> " " + option + " " + quoted(value))
-                                        .stream())
+                .flatMap(option ->
+                        given(command, option)
+                                .map(value -> " " + option + " " + quoted(value))
+                                .stream())
                 .collect(Collectors.joining());
     }
 

@@ -211,7 +211,7 @@ public final class BackupCommand extends CommandGroup {
                         Path.of(source.id(), BackupSettings.IN_BACKUP)
                                 + " is encrypted and was not verified: add --passphrase-file");
             } else {
-                Optional<BackupSettings> unused = source.settings();
+                Optional<BackupSettings> _ = source.settings();
             }
             Table table = BackupTable.empty();
             for (Restore.Verified group : from.verify(source, groups, null)) {
@@ -246,10 +246,8 @@ public final class BackupCommand extends CommandGroup {
         private static void print(BackupSource source) {
             BackupSettings saved =
                     source.settings()
-                            .orElseThrow(
-                                    () ->
-                                            new StartException(
-                                                    source.id() + " contains no settings"));
+                            .orElseThrow(() ->
+                                    new StartException(source.id() + " contains no settings"));
             System.out.print(saved.nodeSettings());
         }
     }

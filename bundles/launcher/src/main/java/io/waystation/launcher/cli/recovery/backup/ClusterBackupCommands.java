@@ -93,13 +93,12 @@ final class ClusterBackupCommands {
                 JsonNode untested =
                         client.put(SCHEDULE, merged(client.get(PATH).path("schedule"), changes))
                                 .path("untestedNodes");
-                untested.forEach(
-                        node ->
-                                err().println(
-                                                "Warning: node "
-                                                        + node.asText()
-                                                        + " is unreachable and did not test the"
-                                                        + " target"));
+                untested.forEach(node ->
+                        err().println(
+                                        "Warning: node "
+                                                + node.asText()
+                                                + " is unreachable and did not test the"
+                                                + " target"));
             }
             JsonNode status = client.get(PATH);
             JsonNode schedule = status.path("schedule");
@@ -222,10 +221,8 @@ final class ClusterBackupCommands {
                     .valueStream()
                     .filter(run -> run.path("id").asText().equals(id))
                     .findFirst()
-                    .orElseThrow(
-                            () ->
-                                    new StartException(
-                                            "The cluster no longer lists the backup " + id));
+                    .orElseThrow(() ->
+                            new StartException("The cluster no longer lists the backup " + id));
         }
 
         private static List<String> steps(JsonNode progress) {
@@ -285,12 +282,11 @@ final class ClusterBackupCommands {
                     "folder",
                     "message");
             history.path("missingNodes")
-                    .forEach(
-                            node ->
-                                    err().println(
-                                                    "Warning: node "
-                                                            + node.asText()
-                                                            + " did not report its runs"));
+                    .forEach(node ->
+                            err().println(
+                                            "Warning: node "
+                                                    + node.asText()
+                                                    + " did not report its runs"));
             err().flush();
         }
     }

@@ -150,12 +150,11 @@ final class RestoreCommand implements Callable<Integer> {
         home.create(Installation.find());
         try (NodeLock _ =
                 NodeLock.tryAcquire(home)
-                        .orElseThrow(
-                                () ->
-                                        new AlreadyRunningException(
-                                                "A node is running in "
-                                                        + home.root()
-                                                        + ": stop it first"))) {
+                        .orElseThrow(() ->
+                                new AlreadyRunningException(
+                                        "A node is running in "
+                                                + home.root()
+                                                + ": stop it first"))) {
             listed.completeEarlier();
             run(listed, source, listed.replaced(hosted));
         }

@@ -125,10 +125,8 @@ final class SourceOptions extends TargetAccess {
             zip.stream()
                     .map(ZipEntry::getName)
                     .filter(name -> name.contains("/"))
-                    .map(
-                            name ->
-                                    ControlCharacters.escape(
-                                            name.replaceAll("^[^/]*/|\\.jar$|/$", "")))
+                    .map(name ->
+                            ControlCharacters.escape(name.replaceAll("^[^/]*/|\\.jar$|/$", "")))
                     .map(name -> "Plugin to be installed, unless the node has it: " + name)
                     .forEach(System.err::println);
         }

@@ -50,7 +50,7 @@ final class AgentThread implements AutoCloseable {
         try {
             while (!isClosed) {
                 if (!step()) {
-                    boolean unused = signals.tryAcquire(INTERVAL_S, TimeUnit.SECONDS);
+                    boolean _ = signals.tryAcquire(INTERVAL_S, TimeUnit.SECONDS);
                     signals.drainPermits();
                 }
             }

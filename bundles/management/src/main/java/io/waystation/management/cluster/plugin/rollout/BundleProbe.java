@@ -79,12 +79,11 @@ record BundleProbe(BundleContext container) {
                         "The jar was not loaded within 30 s. The node's log has the reason"));
         Bundle bundle =
                 bundle(jar)
-                        .orElseThrow(
-                                () ->
-                                        failure(
-                                                Text.of(
-                                                        "PLUGIN_UNLOADED",
-                                                        "The plugin was unloaded again")));
+                        .orElseThrow(() ->
+                                failure(
+                                        Text.of(
+                                                "PLUGIN_UNLOADED",
+                                                "The plugin was unloaded again")));
         // The watcher only logs why a start failed, so repeat the start to learn the reason.
         if (!holds(() -> bundle.getState() == Bundle.ACTIVE, SETTLING)) {
             start(bundle);
@@ -124,11 +123,10 @@ record BundleProbe(BundleContext container) {
     /** Runs a plugin's code on another thread, because it may never return. */
     private static void run(Transition transition, Text timeoutMessage) {
         FutureTask<Boolean> task =
-                new FutureTask<>(
-                        () -> {
-                            transition.apply();
-                            return true;
-                        });
+                new FutureTask<>(() -> {
+                    transition.apply();
+                    return true;
+                });
         Thread.ofPlatform().daemon().name("plugin-start-stop").start(task);
         try {
             task.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);

@@ -152,13 +152,12 @@ public final class ClusterPlugins {
 
     private static List<Text> busy(PluginCatalog catalog) {
         return catalog.running().stream()
-                .map(
-                        rollout ->
-                                Text.of(
-                                        "PLUGIN_INSTALLING",
-                                        "Plugin {0} is still being installed. Wait until that has"
-                                                + " finished",
-                                        rollout.release().name()))
+                .map(rollout ->
+                        Text.of(
+                                "PLUGIN_INSTALLING",
+                                "Plugin {0} is still being installed. Wait until that has"
+                                        + " finished",
+                                rollout.release().name()))
                 .toList();
     }
 
@@ -207,15 +206,13 @@ public final class ClusterPlugins {
                                         steps(plan.nodes(), StepState.WAITING),
                                         steps(plan.deferred(), StepState.DEFERRED))
                                 .toList());
-        store.change(
-                shared -> {
-                    operations.requireLocks(
-                            shared, OperationType.PLUGIN_ROLLOUT, file.symbolicName());
-                    PluginCatalog catalog = PluginCatalog.of(shared);
-                    ManagementException.requireNone(
-                            catalog.obstacle(file.symbolicName()).stream().toList());
-                    return PluginCatalog.STORED.changes(catalog.with(rollout));
-                });
+        store.change(shared -> {
+            operations.requireLocks(shared, OperationType.PLUGIN_ROLLOUT, file.symbolicName());
+            PluginCatalog catalog = PluginCatalog.of(shared);
+            ManagementException.requireNone(
+                    catalog.obstacle(file.symbolicName()).stream().toList());
+            return PluginCatalog.STORED.changes(catalog.with(rollout));
+        });
         local.wake();
         return rollout;
     }
@@ -248,7 +245,7 @@ public final class ClusterPlugins {
 
     private void removeJars(String name) {
         checkRemovable(read(), name);
-        boolean unused = PluginCatalog.update(store, catalog -> remove(catalog, name));
+        boolean _ = PluginCatalog.update(store, catalog -> remove(catalog, name));
         local.wake();
     }
 

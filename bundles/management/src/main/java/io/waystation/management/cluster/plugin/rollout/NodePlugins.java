@@ -232,15 +232,13 @@ public final class NodePlugins implements NodeAlarmSource {
 
     private Stream<ReplicaAlarm> rolloutAlarms() {
         return problems().entrySet().stream()
-                .map(
-                        each ->
-                                new ReplicaAlarm(
-                                        "PLUGIN_NOT_INSTALLED",
-                                        each.getKey().name(),
-                                        0,
-                                        "The node lacks version %s of the cluster's plugin: %s"
-                                                .formatted(
-                                                        each.getKey().version(), each.getValue())));
+                .map(each ->
+                        new ReplicaAlarm(
+                                "PLUGIN_NOT_INSTALLED",
+                                each.getKey().name(),
+                                0,
+                                "The node lacks version %s of the cluster's plugin: %s"
+                                        .formatted(each.getKey().version(), each.getValue())));
     }
 
     private NodeReport report() {

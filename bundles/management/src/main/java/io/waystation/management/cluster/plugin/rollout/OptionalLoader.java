@@ -186,14 +186,13 @@ final class OptionalLoader implements AutoCloseable {
             return files.filter(
                             file -> String.valueOf(file.getFileName()).matches(prefix + ".*\\.jar"))
                     .findFirst()
-                    .orElseThrow(
-                            () ->
-                                    Reason.FAILED.because(
-                                            "PLUGIN_JAR_MISSING",
-                                            "{0} has no jar of {1}. Reinstall the package on this"
-                                                    + " node",
-                                            directory,
-                                            plugin.symbolicName()));
+                    .orElseThrow(() ->
+                            Reason.FAILED.because(
+                                    "PLUGIN_JAR_MISSING",
+                                    "{0} has no jar of {1}. Reinstall the package on this"
+                                            + " node",
+                                    directory,
+                                    plugin.symbolicName()));
         }
     }
 

@@ -101,13 +101,12 @@ public final class OptionalPlugins {
 
     /** Removes a plugin with its state and jars. The caller has authorized the user. */
     void remove(OptionalPlugin plugin) {
-        store.changeStored(
-                documents -> {
-                    if (plugin.hasStateIn(documents.stored())) {
-                        checkFinished(plugin, documents.plain());
-                    }
-                    return plugin.removal();
-                });
+        store.changeStored(documents -> {
+            if (plugin.hasStateIn(documents.stored())) {
+                checkFinished(plugin, documents.plain());
+            }
+            return plugin.removal();
+        });
         peers.requireAll(peers.reachable(), NodePlugins.REFRESH, plugin);
     }
 

@@ -38,10 +38,8 @@ record Peers(NodeTransport transport, NodeCalls calls) {
     <Q> void requireAll(List<String> nodes, NodeCall<Q, String> call, Q request) {
         List<Text> problems =
                 calls.callAll(nodes, call, request).failures().entrySet().stream()
-                        .map(
-                                failure ->
-                                        Text.concat(
-                                                failure.getKey(), ": ", failure.getValue().text()))
+                        .map(failure ->
+                                Text.concat(failure.getKey(), ": ", failure.getValue().text()))
                         .toList();
         if (!problems.isEmpty()) {
             throw new ManagementException(Reason.FAILED, Text.join("; ", problems));

@@ -56,13 +56,12 @@ record PluginCatalog(
      */
     static boolean update(KeyValueCache store, UnaryOperator<PluginCatalog> change) {
         AtomicBoolean isChanged = new AtomicBoolean();
-        store.change(
-                shared -> {
-                    PluginCatalog current = of(shared);
-                    PluginCatalog next = change.apply(current);
-                    isChanged.set(!next.equals(current));
-                    return isChanged.get() ? STORED.changes(next) : Map.of();
-                });
+        store.change(shared -> {
+            PluginCatalog current = of(shared);
+            PluginCatalog next = change.apply(current);
+            isChanged.set(!next.equals(current));
+            return isChanged.get() ? STORED.changes(next) : Map.of();
+        });
         return isChanged.get();
     }
 
@@ -116,13 +115,10 @@ record PluginCatalog(
     PluginCatalog remove(String name, Collection<String> nodes) {
         Stream<Removal> earlier =
                 otherRemovals(name)
-                        .map(
-                                each ->
-                                        new Removal(
-                                                each.name(),
-                                                each.nodes().stream()
-                                                        .filter(nodes::contains)
-                                                        .toList()));
+                        .map(each ->
+                                new Removal(
+                                        each.name(),
+                                        each.nodes().stream().filter(nodes::contains).toList()));
         return new PluginCatalog(
                 plugins.stream().filter(each -> !each.name().equals(name)).toList(),
                 open(Stream.concat(earlier, Stream.of(new Removal(name, List.copyOf(nodes))))),
@@ -146,11 +142,10 @@ record PluginCatalog(
     PluginCatalog removed(String name, String node) {
         Stream<Removal> next =
                 removals.stream()
-                        .map(
-                                each ->
-                                        each.name().equals(name)
-                                                ? new Removal(name, without(each.nodes(), node))
-                                                : each);
+                        .map(each ->
+                                each.name().equals(name)
+                                        ? new Removal(name, without(each.nodes(), node))
+                                        : each);
         return new PluginCatalog(plugins, open(next), rollout);
     }
 

@@ -78,14 +78,13 @@ final class PluginJournal {
     Optional<Trial> trial() {
         Map<String, String> now = values;
         return Optional.ofNullable(now.get(TRIAL + "id"))
-                .map(
-                        id ->
-                                new Trial(
-                                        id,
-                                        now.getOrDefault(TRIAL + "name", ""),
-                                        directory.resolve(now.getOrDefault(TRIAL + "file", "")),
-                                        now.getOrDefault(TRIAL + "previous", ""),
-                                        now.containsKey(TRIAL + "started")));
+                .map(id ->
+                        new Trial(
+                                id,
+                                now.getOrDefault(TRIAL + "name", ""),
+                                directory.resolve(now.getOrDefault(TRIAL + "file", "")),
+                                now.getOrDefault(TRIAL + "previous", ""),
+                                now.containsKey(TRIAL + "started")));
     }
 
     /**
@@ -97,13 +96,12 @@ final class PluginJournal {
         if (!previous.isEmpty()) {
             jars.put(previous, copyOf(jar));
         }
-        change(
-                next -> {
-                    next.put(TRIAL + "id", release.id());
-                    next.put(TRIAL + "name", release.name());
-                    next.put(TRIAL + "file", String.valueOf(jar.getFileName()));
-                    next.put(TRIAL + "previous", previous);
-                });
+        change(next -> {
+            next.put(TRIAL + "id", release.id());
+            next.put(TRIAL + "name", release.name());
+            next.put(TRIAL + "file", String.valueOf(jar.getFileName()));
+            next.put(TRIAL + "previous", previous);
+        });
         if (!previous.equals(release.sha256())) {
             DurableFiles.replace(jar, copyOf(jars.path(release.sha256())));
         }
@@ -116,11 +114,10 @@ final class PluginJournal {
 
     /** Makes the replacement final. */
     void commit(Trial trial) {
-        change(
-                next -> {
-                    next.keySet().removeIf(key -> key.startsWith(TRIAL));
-                    next.put(INSTALLED + trial.name(), trial.id());
-                });
+        change(next -> {
+            next.keySet().removeIf(key -> key.startsWith(TRIAL));
+            next.put(INSTALLED + trial.name(), trial.id());
+        });
     }
 
     /** Returns whether {@link #undo} has to change the jar. */
@@ -152,11 +149,8 @@ final class PluginJournal {
                 Trial trial = interrupted.get();
                 undo(trial);
                 boolean isRepeated = trial.id().equals(values.get(INTERRUPTED + trial.name()));
-                change(
-                        next ->
-                                next.put(
-                                        (isRepeated ? FATAL : INTERRUPTED) + trial.name(),
-                                        trial.id()));
+                change(next ->
+                        next.put((isRepeated ? FATAL : INTERRUPTED) + trial.name(), trial.id()));
             } catch (IOException | ManagementException e) {
                 LOG.error("Failed to restore {}", interrupted.get().jar(), e);
             }

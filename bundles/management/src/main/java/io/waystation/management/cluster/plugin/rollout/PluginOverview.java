@@ -180,15 +180,14 @@ public record PluginOverview(List<Entry> plugins, @Nullable Rollout rollout) {
             return Stream.of(new OnNode(node, State.MISSING, "", "", List.of(), missed));
         }
         return report.loaded(name).stream()
-                .map(
-                        loaded ->
-                                new OnNode(
-                                        node,
-                                        state(loaded, desired),
-                                        loaded.version(),
-                                        loaded.sha256(),
-                                        loaded.strategies(),
-                                        loaded.problem().isEmpty() ? missed : loaded.problem()));
+                .map(loaded ->
+                        new OnNode(
+                                node,
+                                state(loaded, desired),
+                                loaded.version(),
+                                loaded.sha256(),
+                                loaded.strategies(),
+                                loaded.problem().isEmpty() ? missed : loaded.problem()));
     }
 
     private static State state(NodeReport.Loaded loaded, String desired) {

@@ -98,11 +98,10 @@ public record PluginTransfer(NodePlugins plugins, KeyValueCache store, ActionGua
     /** Installs an optional plugin, unless an administrator has removed it since the restore. */
     public void restoreOptional(OptionalPlugin plugin) {
         AtomicBoolean isAdded = new AtomicBoolean();
-        store.change(
-                shared -> {
-                    isAdded.set(!plugin.isRemovedIn(shared) && !plugin.isInstalledIn(shared));
-                    return plugin.isRemovedIn(shared) ? Map.of() : plugin.installation();
-                });
+        store.change(shared -> {
+            isAdded.set(!plugin.isRemovedIn(shared) && !plugin.isInstalledIn(shared));
+            return plugin.isRemovedIn(shared) ? Map.of() : plugin.installation();
+        });
         if (isAdded.get()) {
             audit(plugin.symbolicName(), "");
         }

@@ -107,12 +107,8 @@ public record Rollout(
                     case ROLLED_BACK ->
                             Status.failed(
                                     failure()
-                                            .map(
-                                                    step ->
-                                                            Text.concat(
-                                                                    step.node(),
-                                                                    ": ",
-                                                                    step.problem()))
+                                            .map(step ->
+                                                    Text.concat(step.node(), ": ", step.problem()))
                                             .orElse(Text.EMPTY));
                 };
         return Operation.observed(

@@ -134,7 +134,7 @@ final class RolloutAgent {
                 .isPresent()) {
             return false;
         }
-        Text unused = installer.restore(trial);
+        Text _ = installer.restore(trial);
         return true;
     }
 
@@ -182,10 +182,8 @@ final class RolloutAgent {
                         catalog ->
                                 catalog.running()
                                         .filter(each -> each.release().equals(result.release()))
-                                        .filter(
-                                                each ->
-                                                        each.turn()
-                                                                .equals(Optional.of(result.turn())))
+                                        .filter(each ->
+                                                each.turn().equals(Optional.of(result.turn())))
                                         .map(each -> catalog.with(each.with(result.outcome())))
                                         .orElse(catalog));
         if (isStored && result.outcome().state() == StepState.FAILED) {
@@ -200,7 +198,7 @@ final class RolloutAgent {
                 store.refresh();
                 if (PluginCatalog.of(store.current()).equals(catalog)) {
                     installer.remove(removal.name());
-                    boolean unused =
+                    boolean _ =
                             PluginCatalog.update(
                                     store, now -> now.removed(removal.name(), peers.self()));
                 }

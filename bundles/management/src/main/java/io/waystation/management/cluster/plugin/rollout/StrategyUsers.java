@@ -32,11 +32,10 @@ record StrategyUsers(GroupReader reader) {
 
     /** Returns the groups whose strategy is neither shipped nor among the given ones. */
     List<String> groupsWithout(Collection<String> strategies) {
-        return matching(
-                        name ->
-                                !name.isEmpty()
-                                        && !StrategyName.SHIPPED.contains(name)
-                                        && !strategies.contains(name))
+        return matching(name ->
+                        !name.isEmpty()
+                                && !StrategyName.SHIPPED.contains(name)
+                                && !strategies.contains(name))
                 .stream()
                 .map(BrokerGroup::name)
                 .toList();
@@ -113,11 +112,9 @@ record StrategyUsers(GroupReader reader) {
         return reading.groups().stream()
                 .filter(group -> group.name().equals(name))
                 .findFirst()
-                .map(
-                        group ->
-                                isInSync(group, node)
-                                        || (reading.view() != null
-                                                && !group.members().contains(node)))
+                .map(group ->
+                        isInSync(group, node)
+                                || (reading.view() != null && !group.members().contains(node)))
                 .orElse(reading.view() != null);
     }
 
@@ -125,10 +122,9 @@ record StrategyUsers(GroupReader reader) {
         return BrokerGroup.allHaveMasters(List.of(group))
                 && group.replicas().stream()
                         .filter(replica -> replica.node().equals(node))
-                        .anyMatch(
-                                replica ->
-                                        replica.state() == Replica.State.MASTER
-                                                || (replica.state() == Replica.State.SLAVE
-                                                        && replica.inSync()));
+                        .anyMatch(replica ->
+                                replica.state() == Replica.State.MASTER
+                                        || (replica.state() == Replica.State.SLAVE
+                                                && replica.inSync()));
     }
 }

@@ -82,12 +82,11 @@ public record BackupNode(
                         transport
                                 .features()
                                 .clusterId()
-                                .orElseThrow(
-                                        () ->
-                                                Reason.FAILED.because(
-                                                        "NODE_NOT_JOINED",
-                                                        "Node {0} has not joined its cluster yet",
-                                                        id()))
+                                .orElseThrow(() ->
+                                        Reason.FAILED.because(
+                                                "NODE_NOT_JOINED",
+                                                "Node {0} has not joined its cluster yet",
+                                                id()))
                                 .value());
         // A directory may be full of leftovers, and nodes of earlier releases delete them at any
         // time.

@@ -103,12 +103,10 @@ public final class ClusterBackupService implements AutoCloseable {
         RunLedger ledger = RunLedger.in(shared);
         Map<String, VerifiedGroup> groups = new TreeMap<>();
         ledger.verified().forEach(known -> groups.put(known.group(), known));
-        existing.ifPresent(
-                names -> {
-                    groups.keySet().retainAll(names);
-                    names.forEach(
-                            name -> groups.putIfAbsent(name, new VerifiedGroup(name, 0, "", 0)));
-                });
+        existing.ifPresent(names -> {
+            groups.keySet().retainAll(names);
+            names.forEach(name -> groups.putIfAbsent(name, new VerifiedGroup(name, 0, "", 0)));
+        });
         Optional<Schedule> schedule = Schedule.STORED.read(shared);
         return new ClusterBackupStatus(
                 schedule.map(ClusterBackupStatus.Settings::of).orElse(null),
@@ -141,20 +139,19 @@ public final class ClusterBackupService implements AutoCloseable {
         List<String> untested = probe.verify(next.target());
         writeMarker();
         node.shared()
-                .change(
-                        shared -> {
-                            if (!Schedule.STORED.read(shared).equals(seen)) {
-                                throw Reason.CONFLICT.because(
-                                        "BACKUP_SCHEDULE_MODIFIED",
-                                        "The backup schedule was modified concurrently; reload and"
-                                                + " retry");
-                            }
-                            Map<String, String> changes = Schedule.STORED.changes(next);
-                            if (seen.filter(next::continues).isEmpty()) {
-                                changes.putAll(cancellation(shared));
-                            }
-                            return changes;
-                        });
+                .change(shared -> {
+                    if (!Schedule.STORED.read(shared).equals(seen)) {
+                        throw Reason.CONFLICT.because(
+                                "BACKUP_SCHEDULE_MODIFIED",
+                                "The backup schedule was modified concurrently; reload and"
+                                        + " retry");
+                    }
+                    Map<String, String> changes = Schedule.STORED.changes(next);
+                    if (seen.filter(next::continues).isEmpty()) {
+                        changes.putAll(cancellation(shared));
+                    }
+                    return changes;
+                });
         return untested;
     }
 
@@ -167,16 +164,15 @@ public final class ClusterBackupService implements AutoCloseable {
 
     void removeSchedule() {
         node.shared()
-                .change(
-                        shared -> {
-                            if (!isScheduled(shared)) {
-                                throw Reason.NOT_FOUND.because(
-                                        "NO_BACKUP_SCHEDULE", "The cluster has no backup schedule");
-                            }
-                            Map<String, String> changes = Schedule.STORED.removal();
-                            changes.putAll(cancellation(shared));
-                            return changes;
-                        });
+                .change(shared -> {
+                    if (!isScheduled(shared)) {
+                        throw Reason.NOT_FOUND.because(
+                                "NO_BACKUP_SCHEDULE", "The cluster has no backup schedule");
+                    }
+                    Map<String, String> changes = Schedule.STORED.removal();
+                    changes.putAll(cancellation(shared));
+                    return changes;
+                });
     }
 
     private Map<String, String> cancellation(KeyValues shared) {
@@ -207,10 +203,8 @@ public final class ClusterBackupService implements AutoCloseable {
             if (own.runs().isEmpty()) {
                 // The copies that are known as verified may be in the series that is deleted.
                 node.shared()
-                        .change(
-                                shared ->
-                                        RunLedger.STORED.changes(
-                                                RunLedger.in(shared).withoutVerified()));
+                        .change(shared ->
+                                RunLedger.STORED.changes(RunLedger.in(shared).withoutVerified()));
             }
             repository.deleteSeries(name);
         }

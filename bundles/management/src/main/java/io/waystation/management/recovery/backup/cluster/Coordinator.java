@@ -77,8 +77,7 @@ final class Coordinator implements Job {
         dueSinceNs = OptionalLong.of(dueSinceNs.orElse(System.nanoTime()));
         if (hasSettled(dueSinceNs.getAsLong())) {
             RunLedger seen = RunLedger.in(shared);
-            ClusterRun unused =
-                    start("schedule", seen, ledger -> ledger.newest().equals(seen.newest()));
+            ClusterRun _ = start("schedule", seen, ledger -> ledger.newest().equals(seen.newest()));
         }
     }
 
@@ -127,7 +126,7 @@ final class Coordinator implements Job {
         try (Claim claim =
                 runner.claim(TYPE, "", user, seen.newest().map(ClusterRun::id).orElse(""))) {
             RunExecution run = addRun(mayStart);
-            Operation unused = claim.proceed(execution -> execute(run, execution));
+            Operation _ = claim.proceed(execution -> execute(run, execution));
             return run.run();
         }
     }
@@ -181,13 +180,12 @@ final class Coordinator implements Job {
     @Override
     public void cancel(Operation operation, String user) {
         node.shared()
-                .change(
-                        shared ->
-                                RunLedger.STORED.changes(
-                                        RunLedger.in(shared)
-                                                .interrupted(
-                                                        Status.cancelledBy(user).step(),
-                                                        node.clock().millis())));
+                .change(shared ->
+                        RunLedger.STORED.changes(
+                                RunLedger.in(shared)
+                                        .interrupted(
+                                                Status.cancelledBy(user).step(),
+                                                node.clock().millis())));
     }
 
     private void requireRestored() {
@@ -200,34 +198,33 @@ final class Coordinator implements Job {
     private RunExecution addRun(Predicate<RunLedger> mayStart) {
         AtomicReference<RunExecution> added = new AtomicReference<>();
         node.shared()
-                .change(
-                        shared -> {
-                            Optional<Schedule> schedule = Schedule.STORED.read(shared);
-                            if (schedule.isEmpty()) {
-                                throw Rejection.NO_BACKUP_TARGET.exception();
-                            }
-                            RunLedger ledger = RunLedger.in(shared);
-                            if (!mayStart.test(ledger)) {
-                                throw Rejection.BACKUP_IN_PROGRESS.exception();
-                            }
-                            long nowMs = node.clock().millis();
-                            RunLedger next =
-                                    ledger.interrupted(
-                                                    Text.of(
-                                                            "BACKUP_COORDINATOR_LOST",
-                                                            "The coordinator was lost; node {0}"
-                                                                    + " started a new backup",
-                                                            node.id()),
-                                                    nowMs)
-                                            .start(node.id(), nowMs);
-                            added.set(
-                                    new RunExecution(
-                                            node,
-                                            schedule.get(),
-                                            next.runs().getLast(),
-                                            runner::isStopping));
-                            return RunLedger.STORED.changes(next);
-                        });
+                .change(shared -> {
+                    Optional<Schedule> schedule = Schedule.STORED.read(shared);
+                    if (schedule.isEmpty()) {
+                        throw Rejection.NO_BACKUP_TARGET.exception();
+                    }
+                    RunLedger ledger = RunLedger.in(shared);
+                    if (!mayStart.test(ledger)) {
+                        throw Rejection.BACKUP_IN_PROGRESS.exception();
+                    }
+                    long nowMs = node.clock().millis();
+                    RunLedger next =
+                            ledger.interrupted(
+                                            Text.of(
+                                                    "BACKUP_COORDINATOR_LOST",
+                                                    "The coordinator was lost; node {0}"
+                                                            + " started a new backup",
+                                                    node.id()),
+                                            nowMs)
+                                    .start(node.id(), nowMs);
+                    added.set(
+                            new RunExecution(
+                                    node,
+                                    schedule.get(),
+                                    next.runs().getLast(),
+                                    runner::isStopping));
+                    return RunLedger.STORED.changes(next);
+                });
         return Objects.requireNonNull(added.get());
     }
 }

@@ -86,7 +86,7 @@ final class RunExecution {
                 // A run that has ended cannot be cancelled, so it must not wait for the target.
                 Series afterRun = node.series(repository, schedule);
                 // Free the space of interrupted runs first, in case they have filled the target.
-                Optional<String> unused = prune(series);
+                Optional<String> _ = prune(series);
                 ClusterRun ended = recordBackup(backUp(series));
                 prune(afterRun).ifPresent(problem -> recordPruningProblem(ended, problem));
             }
@@ -162,9 +162,8 @@ final class RunExecution {
                                                     + " status'")));
         }
         List<Text> warnings = new ArrayList<>();
-        failures.forEach(
-                (group, failure) ->
-                        warnings.add(Text.concat(keepPrevious(series, base, group), failure)));
+        failures.forEach((group, failure) ->
+                warnings.add(Text.concat(keepPrevious(series, base, group), failure)));
         List<Blob> attachments = attach(series, warnings);
         update(RunLedger::isRunning, ledger -> ledger, _ -> Map.of());
         return series.complete(
@@ -202,13 +201,12 @@ final class RunExecution {
         Optional<GroupCopy> previous =
                 base.flatMap(found -> found.group(group)).filter(series::hasAllBlobs);
         previous.ifPresent(copy -> copies.put(group, copy));
-        return previous.map(
-                        copy ->
-                                Text.of(
-                                        "BACKUP_GROUP_OUTDATED",
-                                        "The backup has group {0} only as of {1}. ",
-                                        group,
-                                        Instant.ofEpochMilli(copy.timeMs())))
+        return previous.map(copy ->
+                        Text.of(
+                                "BACKUP_GROUP_OUTDATED",
+                                "The backup has group {0} only as of {1}. ",
+                                group,
+                                Instant.ofEpochMilli(copy.timeMs())))
                 .orElse(ClusterBackup.lackWarning(group));
     }
 
@@ -241,7 +239,7 @@ final class RunExecution {
                         e.getMessage());
                 causes.add(Text.concat(replica, ": ", e.text()));
                 // If the target is down, this ends the run before every replica has waited for it.
-                List<String> unused = series.runs();
+                List<String> _ = series.runs();
             }
         }
         if (best == null) {
@@ -264,9 +262,8 @@ final class RunExecution {
     static List<String> candidates(BrokerGroup group, String baseNode) {
         return group.replicas().stream()
                 .sorted(
-                        Comparator.comparing(
-                                        (Replica replica) ->
-                                                replica.state() == Replica.State.SILENT)
+                        Comparator.comparing((Replica replica) ->
+                                        replica.state() == Replica.State.SILENT)
                                 .thenComparing(replica -> !replica.inSync())
                                 .thenComparing(replica -> !replica.node().equals(baseNode))
                                 .thenComparing(replica -> replica.state() == Replica.State.MASTER))
@@ -354,22 +351,20 @@ final class RunExecution {
         Map<Boolean, List<String>> bySuccess =
                 names(groups).stream()
                         .collect(
-                                Collectors.partitioningBy(
-                                        group ->
-                                                !failures.containsKey(group)
-                                                        && backup.group(group)
-                                                                .filter(GroupCopy::isConfirmed)
-                                                                .isPresent()));
+                                Collectors.partitioningBy(group ->
+                                        !failures.containsKey(group)
+                                                && backup.group(group)
+                                                        .filter(GroupCopy::isConfirmed)
+                                                        .isPresent()));
         update(
                 RunLedger::isRunning,
                 ledger -> ledger.withVerified(backup).with(ended),
                 shared -> {
                     Map<String, String> changes = new TreeMap<>();
-                    bySuccess.forEach(
-                            (isSuccess, names) ->
-                                    changes.putAll(
-                                            LastBackups.changes(
-                                                    shared, names, isSuccess, ended.endedMs())));
+                    bySuccess.forEach((isSuccess, names) ->
+                            changes.putAll(
+                                    LastBackups.changes(
+                                            shared, names, isSuccess, ended.endedMs())));
                     return changes;
                 });
         LOG.info("Cluster backup {} ended as {}. {}", backup.id(), ended.state(), ended.message());
@@ -427,17 +422,15 @@ final class RunExecution {
             UnaryOperator<RunLedger> change,
             Function<KeyValues, Map<String, String>> otherChanges) {
         node.shared()
-                .change(
-                        shared -> {
-                            RunLedger ledger = RunLedger.in(shared);
-                            if (!condition.test(ledger, run.id())) {
-                                throw replaced();
-                            }
-                            Map<String, String> changes =
-                                    RunLedger.STORED.changes(change.apply(ledger));
-                            changes.putAll(otherChanges.apply(shared));
-                            return changes;
-                        });
+                .change(shared -> {
+                    RunLedger ledger = RunLedger.in(shared);
+                    if (!condition.test(ledger, run.id())) {
+                        throw replaced();
+                    }
+                    Map<String, String> changes = RunLedger.STORED.changes(change.apply(ledger));
+                    changes.putAll(otherChanges.apply(shared));
+                    return changes;
+                });
     }
 
     private static ManagementException replaced() {

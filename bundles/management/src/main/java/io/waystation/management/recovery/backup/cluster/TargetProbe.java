@@ -47,11 +47,10 @@ final class TargetProbe {
                         .sorted()
                         .collect(Collectors.partitioningBy(node.calls()::isReachable));
         try (BackupRepository repository = node.open(target)) {
-            repository.test(
-                    object ->
-                            probeAll(
-                                    byReachability.getOrDefault(true, List.of()),
-                                    new Request(target.withPassphrase(""), object, node.id())));
+            repository.test(object ->
+                    probeAll(
+                            byReachability.getOrDefault(true, List.of()),
+                            new Request(target.withPassphrase(""), object, node.id())));
             repository.mark();
         }
         return byReachability.getOrDefault(false, List.of());
@@ -60,11 +59,10 @@ final class TargetProbe {
     private void probeAll(List<String> nodes, Request request) {
         Map<String, ManagementException> problems =
                 node.calls().callAll(nodes, PROBE, request).failures();
-        problems.forEach(
-                (other, problem) -> {
-                    throw new ManagementException(
-                            problem.reason(), Text.concat(other, ": ", problem.text()), problem);
-                });
+        problems.forEach((other, problem) -> {
+            throw new ManagementException(
+                    problem.reason(), Text.concat(other, ": ", problem.text()), problem);
+        });
     }
 
     private Response probe(Request request) {

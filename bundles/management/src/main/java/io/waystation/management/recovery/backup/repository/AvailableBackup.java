@@ -53,14 +53,10 @@ public record AvailableBackup(
                 && series.equals(other.series)
                 && other.groups.stream()
                         .map(copy -> ClusterBackup.lackWarning(copy.name()))
-                        .anyMatch(
-                                start ->
-                                        warnings.stream()
-                                                .anyMatch(
-                                                        warning ->
-                                                                warning.toString()
-                                                                        .startsWith(
-                                                                                start.toString())));
+                        .anyMatch(start ->
+                                warnings.stream()
+                                        .anyMatch(warning ->
+                                                warning.toString().startsWith(start.toString())));
     }
 
     public Optional<Copy> group(String name) {

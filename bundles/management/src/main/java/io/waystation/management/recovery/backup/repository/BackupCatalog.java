@@ -132,25 +132,23 @@ public final class BackupCatalog implements AutoCloseable {
                 first.node().value(),
                 first.timeMs(),
                 groups.stream()
-                        .map(
-                                each ->
-                                        new AvailableBackup.Copy(
-                                                each.origin().group().value(),
-                                                each.origin().strategy(),
-                                                each.origin().timeMs(),
-                                                each.summary().position(),
-                                                each.summary().bytes(),
-                                                BackupLog.UNKNOWN))
+                        .map(each ->
+                                new AvailableBackup.Copy(
+                                        each.origin().group().value(),
+                                        each.origin().strategy(),
+                                        each.origin().timeMs(),
+                                        each.summary().position(),
+                                        each.summary().bytes(),
+                                        BackupLog.UNKNOWN))
                         .toList(),
                 groups.stream()
                         .filter(each -> !each.origin().isConfirmed())
-                        .map(
-                                each ->
-                                        Text.of(
-                                                "RESTORE_GROUP_UNCONFIRMED",
-                                                "Group {0} was backed up without a master, so it"
-                                                        + " may lack messages",
-                                                each.origin().group()))
+                        .map(each ->
+                                Text.of(
+                                        "RESTORE_GROUP_UNCONFIRMED",
+                                        "Group {0} was backed up without a master, so it"
+                                                + " may lack messages",
+                                        each.origin().group()))
                         .toList());
     }
 
@@ -168,17 +166,14 @@ public final class BackupCatalog implements AutoCloseable {
                 backup.clusterId(),
                 backup.startedMs(),
                 backup.groups().stream()
-                        .map(
-                                each ->
-                                        new AvailableBackup.Copy(
-                                                each.group(),
-                                                each.strategy(),
-                                                each.timeMs(),
-                                                each.position(),
-                                                each.bytes(),
-                                                new BackupLog(
-                                                        each.logFromPosition(),
-                                                        each.lastRecordMs())))
+                        .map(each ->
+                                new AvailableBackup.Copy(
+                                        each.group(),
+                                        each.strategy(),
+                                        each.timeMs(),
+                                        each.position(),
+                                        each.bytes(),
+                                        new BackupLog(each.logFromPosition(), each.lastRecordMs())))
                         .toList(),
                 warnings);
     }

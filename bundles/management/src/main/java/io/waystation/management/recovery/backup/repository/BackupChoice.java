@@ -94,38 +94,31 @@ public record BackupChoice(
     public List<Text> notes() {
         Stream<Text> skipped =
                 unreadable.stream()
-                        .map(
-                                reason ->
-                                        Text.of(
-                                                "RESTORE_SKIPS_UNREADABLE",
-                                                "A newer backup may exist, but cannot be read: {0}",
-                                                reason));
+                        .map(reason ->
+                                Text.of(
+                                        "RESTORE_SKIPS_UNREADABLE",
+                                        "A newer backup may exist, but cannot be read: {0}",
+                                        reason));
         return Stream.concat(newerIncomplete().stream(), skipped).toList();
     }
 
     private Optional<Text> newerIncomplete() {
         return Optional.of(series.getFirst())
-                .filter(
-                        newest ->
-                                !newest.equals(backup)
-                                        && !newest.equals(AvailableBackup.preferred(series)))
-                .map(
-                        newest ->
-                                Text.of(
-                                        "RESTORE_NEWER_INCOMPLETE",
-                                        "The newer backup {0} lacks groups, and is used only if you"
-                                                + " choose it",
-                                        newest.id()));
+                .filter(newest ->
+                        !newest.equals(backup) && !newest.equals(AvailableBackup.preferred(series)))
+                .map(newest ->
+                        Text.of(
+                                "RESTORE_NEWER_INCOMPLETE",
+                                "The newer backup {0} lacks groups, and is used only if you"
+                                        + " choose it",
+                                newest.id()));
     }
 
     /** Returns the newest backup of a group from before the point in time, if there is one. */
     public Optional<AvailableBackup> base(String group) {
         return series.stream()
-                .filter(
-                        each ->
-                                each.group(group)
-                                        .filter(copy -> copy.timeMs() < untilMs)
-                                        .isPresent())
+                .filter(each ->
+                        each.group(group).filter(copy -> copy.timeMs() < untilMs).isPresent())
                 .findFirst();
     }
 

@@ -204,7 +204,7 @@ public final class BackupRepository implements AutoCloseable {
                         return parts.next();
                     }
                 }) {
-            /** The inherited method would download the rest. */
+            // The inherited method would download the rest.
             @Override
             public void close() {}
         };
@@ -250,7 +250,7 @@ public final class BackupRepository implements AutoCloseable {
         String name = directory + "/object";
         byte[] content = name.getBytes(StandardCharsets.UTF_8);
         // List first, because some servers create a missing bucket at the first write.
-        List<String> unused = store.list(directory);
+        List<String> _ = store.list(directory);
         store.put(name, content);
         try {
             if (!has(name) || !store.list(directory).contains(name)) {

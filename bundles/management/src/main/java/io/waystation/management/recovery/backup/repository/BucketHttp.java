@@ -63,12 +63,11 @@ record BucketHttp(OutboundHttp http) implements SdkHttpClient {
                         .getUri();
         HttpRequest.Builder builder =
                 HttpRequest.newBuilder(uri).method(head.method().name(), body);
-        head.forEachHeader(
-                (name, values) -> {
-                    if (!RESERVED_HEADERS.contains(name.toLowerCase(Locale.ROOT))) {
-                        values.forEach(value -> builder.header(name, value));
-                    }
-                });
+        head.forEachHeader((name, values) -> {
+            if (!RESERVED_HEADERS.contains(name.toLowerCase(Locale.ROOT))) {
+                values.forEach(value -> builder.header(name, value));
+            }
+        });
         try {
             HttpResponse<InputStream> response =
                     http.send(

@@ -68,12 +68,11 @@ final class BucketStore implements ObjectStore {
                 .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                 .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
                 .serviceConfiguration(s3 -> s3.chunkedEncodingEnabled(false))
-                .overrideConfiguration(
-                        overrides ->
-                                overrides
-                                        .defaultProfileFile(ProfileFile.aggregator().build())
-                                        .retryStrategy(RetryMode.STANDARD)
-                                        .apiCallTimeout(REQUEST_TIMEOUT))
+                .overrideConfiguration(overrides ->
+                        overrides
+                                .defaultProfileFile(ProfileFile.aggregator().build())
+                                .retryStrategy(RetryMode.STANDARD)
+                                .apiCallTimeout(REQUEST_TIMEOUT))
                 .build();
     }
 
@@ -110,11 +109,10 @@ final class BucketStore implements ObjectStore {
         try {
             String listed =
                     clients.computeIfAbsent(at, this::newClient)
-                            .listObjectsV2(
-                                    request ->
-                                            request.bucket(target.bucket())
-                                                    .prefix(target.prefix())
-                                                    .maxKeys(1))
+                            .listObjectsV2(request ->
+                                    request.bucket(target.bucket())
+                                            .prefix(target.prefix())
+                                            .maxKeys(1))
                             .name();
             // A server that expects the bucket in the path responds with a list of buckets.
             return listed == null ? Optional.of("NoSuchBucket") : Optional.empty();
@@ -174,10 +172,8 @@ final class BucketStore implements ObjectStore {
     public List<String> list(String path) {
         try {
             return client()
-                    .listObjectsV2Paginator(
-                            request ->
-                                    request.bucket(target.bucket())
-                                            .prefix(target.prefix() + path + "/"))
+                    .listObjectsV2Paginator(request ->
+                            request.bucket(target.bucket()).prefix(target.prefix() + path + "/"))
                     .contents()
                     .stream()
                     .map(object -> object.key().substring(target.prefix().length()))
@@ -191,18 +187,12 @@ final class BucketStore implements ObjectStore {
     public List<String> roots() {
         try {
             return client()
-                    .listObjectsV2Paginator(
-                            request ->
-                                    request.bucket(target.bucket())
-                                            .prefix(target.prefix())
-                                            .delimiter("/"))
+                    .listObjectsV2Paginator(request ->
+                            request.bucket(target.bucket()).prefix(target.prefix()).delimiter("/"))
                     .commonPrefixes()
                     .stream()
-                    .map(
-                            common ->
-                                    common.prefix()
-                                            .substring(target.prefix().length())
-                                            .replace("/", ""))
+                    .map(common ->
+                            common.prefix().substring(target.prefix().length()).replace("/", ""))
                     .toList();
         } catch (SdkException | UncheckedIOException e) {
             throw errors.describe(e);

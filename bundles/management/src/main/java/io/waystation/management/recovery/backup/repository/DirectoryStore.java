@@ -119,7 +119,7 @@ record DirectoryStore(Path root) implements ObjectStore {
         }
         if (!parent(file).equals(root)) {
             // This removes the directory only if it is empty.
-            boolean unused = parent(file).toFile().delete();
+            boolean _ = parent(file).toFile().delete();
         }
     }
 

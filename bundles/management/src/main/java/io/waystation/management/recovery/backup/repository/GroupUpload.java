@@ -51,13 +51,12 @@ public final class GroupUpload implements BackupSink {
     public String add(String name, Path file, IntConsumer progress) throws IOException {
         MessageDigest digest = Sha256.newDigest();
         BlobStream blobs =
-                new BlobStream(
-                        part -> {
-                            digest.update(part);
-                            Blob blob = store(part);
-                            progress.accept(part.length);
-                            return blob;
-                        });
+                new BlobStream(part -> {
+                    digest.update(part);
+                    Blob blob = store(part);
+                    progress.accept(part.length);
+                    return blob;
+                });
         Files.copy(file, blobs);
         files.add(new GroupIndex.Entry(name, blobs.finish()));
         return HexFormat.of().formatHex(digest.digest());
@@ -73,10 +72,9 @@ public final class GroupUpload implements BackupSink {
         Optional<Blob> shared =
                 Optional.ofNullable(baseByHash.get(sha256))
                         .filter(blob -> series.read(blob).isPresent())
-                        .or(
-                                () ->
-                                        resumption.flatMap(
-                                                uploaded -> uploaded.find(content.length, sha256)));
+                        .or(() ->
+                                resumption.flatMap(
+                                        uploaded -> uploaded.find(content.length, sha256)));
         if (shared.isPresent()) {
             return shared.get();
         }

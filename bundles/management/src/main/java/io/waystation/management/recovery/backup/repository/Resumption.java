@@ -45,11 +45,10 @@ final class Resumption {
         String after =
                 series.runs().stream()
                         .filter(each -> each.compareTo(oldest) > 0)
-                        .filter(
-                                each ->
-                                        series.manifest(each)
-                                                .filter(backup -> backup.warnings().isEmpty())
-                                                .isPresent())
+                        .filter(each ->
+                                series.manifest(each)
+                                        .filter(backup -> backup.warnings().isEmpty())
+                                        .isPresent())
                         .findFirst()
                         .orElse(oldest);
         return writer -> writer.compareTo(after) > 0 && writer.compareTo(run) <= 0;

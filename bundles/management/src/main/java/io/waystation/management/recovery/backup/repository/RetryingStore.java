@@ -48,12 +48,11 @@ record RetryingStore(ObjectStore store, Runnable onActivity) implements ObjectSt
     }
 
     private void run(Runnable request) {
-        boolean unused =
-                call(
-                        () -> {
-                            request.run();
-                            return true;
-                        });
+        boolean _ =
+                call(() -> {
+                    request.run();
+                    return true;
+                });
     }
 
     private <T> T call(Supplier<T> request) {

@@ -129,10 +129,8 @@ public final class NodeSites implements SiteConfigurations, NodeAlarmSource {
                         clock);
         listeners = new SiteListeners(this::current);
         subscription =
-                controller.map(
-                        cluster ->
-                                cluster.subscribe(
-                                        snapshot -> follow(snapshot.keyValues(), cluster)));
+                controller.map(cluster ->
+                        cluster.subscribe(snapshot -> follow(snapshot.keyValues(), cluster)));
         poller.start();
     }
 
@@ -147,7 +145,7 @@ public final class NodeSites implements SiteConfigurations, NodeAlarmSource {
 
     /** Decrypts the latest snapshot again. Its content applies with the next one. */
     private void reopen() {
-        SecretView unused = reader.open(store.stored());
+        SecretView _ = reader.open(store.stored());
     }
 
     private void follow(KeyValues stored, KeyValueCache.Source cluster) {
@@ -184,14 +182,13 @@ public final class NodeSites implements SiteConfigurations, NodeAlarmSource {
 
     @Override
     public SiteConfiguration refresh() {
-        return translated(
-                () -> {
-                    pollLocally();
-                    if (!local.isLocal()) {
-                        subscription.ifPresent(MetadataSource.Subscription::refresh);
-                    }
-                    return local.site();
-                });
+        return translated(() -> {
+            pollLocally();
+            if (!local.isLocal()) {
+                subscription.ifPresent(MetadataSource.Subscription::refresh);
+            }
+            return local.site();
+        });
     }
 
     @Override
@@ -199,7 +196,7 @@ public final class NodeSites implements SiteConfigurations, NodeAlarmSource {
         features.require(FeatureLevel.V3, "Changing the sites");
         SiteConfiguration valid = next.validated();
         for (int i = 0; i < ATTEMPTS_MAX; i++) {
-            SiteConfiguration unused = refresh();
+            SiteConfiguration _ = refresh();
             Optional<SiteRevision> stored = translated(() -> tryReplace(valid));
             if (stored.isPresent()) {
                 listeners.deliver();

@@ -212,12 +212,11 @@ public final class SiteCopyFiles {
     private static SiteCopy decode(Map<String, String> values) {
         Check.input(values.containsKey(SITE), "it is incomplete");
         Map<String, String> seen = new TreeMap<>();
-        values.forEach(
-                (key, value) -> {
-                    if (key.startsWith(SEEN)) {
-                        seen.put(key.substring(SEEN.length()), value);
-                    }
-                });
+        values.forEach((key, value) -> {
+            if (key.startsWith(SEEN)) {
+                seen.put(key.substring(SEEN.length()), value);
+            }
+        });
         String site = values.getOrDefault(SITE, "");
         return new SiteCopy(
                 site.isEmpty() ? null : SiteRevision.decode(site),

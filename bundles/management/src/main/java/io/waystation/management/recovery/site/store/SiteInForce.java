@@ -245,7 +245,7 @@ final class SiteInForce {
         }
         try {
             SiteConfiguration intended = next.intended(files).validated();
-            SiteRevision unused = shared.next(intended, 0, "").withinLimit();
+            SiteRevision _ = shared.next(intended, 0, "").withinLimit();
             return intended.equals(shared.configuration())
                     ? next.withoutPending(next.pending())
                     : next;

@@ -39,10 +39,8 @@ final class SiteListeners {
     void deliver() {
         listeners.stream()
                 .filter(listener -> !current.get().equals(listener.applied) || listener.hasFailed())
-                .map(
-                        listener ->
-                                CompletableFuture.runAsync(
-                                        listener::deliver, Thread::startVirtualThread))
+                .map(listener ->
+                        CompletableFuture.runAsync(listener::deliver, Thread::startVirtualThread))
                 .toList()
                 .forEach(CompletableFuture::join);
     }

@@ -135,11 +135,10 @@ public record SiteRevision(
         fields.put("identity", configuration.keys().identityPem());
         fields.put("trusted", configuration.keys().trustedPem());
         return fields.entrySet().stream()
-                .map(
-                        field ->
-                                URLEncoder.encode(field.getKey(), UTF_8)
-                                        + "="
-                                        + URLEncoder.encode(field.getValue(), UTF_8))
+                .map(field ->
+                        URLEncoder.encode(field.getKey(), UTF_8)
+                                + "="
+                                + URLEncoder.encode(field.getValue(), UTF_8))
                 .collect(Collectors.joining("&"));
     }
 
@@ -171,14 +170,13 @@ public record SiteRevision(
                 FORMAT);
         Map<String, String> settings = new TreeMap<>();
         Map<String, String> progress = new TreeMap<>();
-        fields.forEach(
-                (key, value) -> {
-                    if (key.startsWith("dr.")) {
-                        settings.put(key, value);
-                    } else if (key.startsWith(PROGRESS)) {
-                        progress.put(key.substring(PROGRESS.length()), value);
-                    }
-                });
+        fields.forEach((key, value) -> {
+            if (key.startsWith("dr.")) {
+                settings.put(key, value);
+            } else if (key.startsWith(PROGRESS)) {
+                progress.put(key.substring(PROGRESS.length()), value);
+            }
+        });
         return new SiteRevision(
                 new SiteConfiguration(
                         Long.parseLong(fields.getOrDefault("revision", "")),

@@ -90,20 +90,18 @@ final class RolloutTest {
                         StepState.WAITING, StepState.DEFERRED,
                         StepState.INSTALLING, StepState.FAILED,
                         StepState.INSTALLED, StepState.RESTORE_DEFERRED)
-                .forEach(
-                        (state, expected) -> {
-                            AtomicLong nowNs = new AtomicLong();
-                            TurnTimer timer = new TurnTimer(nowNs::get);
-                            Step turn = step("n2", state);
-                            assertEquals(Optional.empty(), timer.check(NEW, turn, false));
-                            nowNs.addAndGet(TurnTimer.UNREACHABLE_MAX.toNanos());
-                            assertEquals(Optional.empty(), timer.check(NEW, turn, true));
-                            nowNs.addAndGet(TurnTimer.UNREACHABLE_MAX.toNanos() - 1);
-                            assertEquals(Optional.empty(), timer.check(NEW, turn, false));
-                            nowNs.incrementAndGet();
-                            assertEquals(
-                                    expected, timer.check(NEW, turn, false).orElseThrow().state());
-                        });
+                .forEach((state, expected) -> {
+                    AtomicLong nowNs = new AtomicLong();
+                    TurnTimer timer = new TurnTimer(nowNs::get);
+                    Step turn = step("n2", state);
+                    assertEquals(Optional.empty(), timer.check(NEW, turn, false));
+                    nowNs.addAndGet(TurnTimer.UNREACHABLE_MAX.toNanos());
+                    assertEquals(Optional.empty(), timer.check(NEW, turn, true));
+                    nowNs.addAndGet(TurnTimer.UNREACHABLE_MAX.toNanos() - 1);
+                    assertEquals(Optional.empty(), timer.check(NEW, turn, false));
+                    nowNs.incrementAndGet();
+                    assertEquals(expected, timer.check(NEW, turn, false).orElseThrow().state());
+                });
     }
 
     @Test

@@ -53,10 +53,9 @@ final class BackupChoiceTest {
                 "c",
                 timeMs,
                 Stream.of(groups)
-                        .map(
-                                group ->
-                                        new AvailableBackup.Copy(
-                                                group, "sync", timeMs, 1, 1, BackupLog.UNKNOWN))
+                        .map(group ->
+                                new AvailableBackup.Copy(
+                                        group, "sync", timeMs, 1, 1, BackupLog.UNKNOWN))
                         .toList(),
                 warnings.stream().map(Text::plain).toList());
     }

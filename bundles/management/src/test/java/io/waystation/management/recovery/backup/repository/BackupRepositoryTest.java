@@ -237,7 +237,7 @@ final class BackupRepositoryTest {
     void aLatePlanSparesWhatALaterRunHasResumedAndDamageIsNotResumed() throws IOException {
         Series series = series(CLUSTER, "").resuming();
         Blob expired = series.add("20291230T000000Z", bytes("too old"));
-        GroupCopy unused = upload(series, 1, true, bytes("uploaded"), bytes("damaged"));
+        GroupCopy _ = upload(series, 1, true, bytes("uploaded"), bytes("damaged"));
         Files.writeString(
                 root.resolve(
                         CLUSTER
@@ -346,10 +346,9 @@ final class BackupRepositoryTest {
         try (InputStream in = getClass().getResourceAsStream("series-v1.properties")) {
             objects.load(in);
         }
-        objects.forEach(
-                (key, value) ->
-                        new DirectoryStore(root)
-                                .put((String) key, Base64.getDecoder().decode((String) value)));
+        objects.forEach((key, value) ->
+                new DirectoryStore(root)
+                        .put((String) key, Base64.getDecoder().decode((String) value)));
         List<ClusterBackup> backups = open(PASSPHRASE).list().backups();
         assertEquals(
                 List.of(false, true), backups.stream().map(ClusterBackup::isEncrypted).toList());

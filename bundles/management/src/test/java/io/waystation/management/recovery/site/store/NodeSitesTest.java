@@ -91,7 +91,7 @@ final class NodeSitesTest {
         String[] changed = with("dr.lag.action=refuse", "dr.mode=sync");
         assertEquals("sync", site.start("n1", changed).current().text("dr.mode"));
         site.hasLeader = true;
-        var unused = site.start("n1", changed).refresh();
+        var _ = site.start("n1", changed).refresh();
         assertEquals("sync", other.refresh().text("dr.mode"));
         assertEquals("throttle", other.current().lagAction());
         assertEquals(Optional.of("w:1"), other.current().witness());
@@ -119,7 +119,7 @@ final class NodeSitesTest {
         site.isStandalone = true;
         NodeSites node = site.start("n1", PAIRED);
         SiteKeys rotated = SiteKeys.of(otherKey);
-        var unused = node.replace(node.refresh().withKeys(rotated));
+        var _ = node.replace(node.refresh().withKeys(rotated));
         site.keyStore = null;
         assertEquals(rotated, site.start("n1", PAIRED).current().keys());
         site.keyStore = key.pem();
@@ -241,7 +241,7 @@ final class NodeSitesTest {
     @Test
     void aRevisionIsAppliedOnlyOnceAllListenersHaveSucceeded() throws IOException {
         NodeSites node = site.start("n1", PAIRED);
-        var unused = node.refresh();
+        var _ = node.refresh();
         AtomicBoolean isFailing = new AtomicBoolean();
         try (var _ = node.subscribe("the link", _ -> assertNotFailing(isFailing))) {
             isFailing.set(true);
@@ -343,7 +343,7 @@ final class NodeSitesTest {
     }
 
     private static void set(NodeSites node, String setting, String value) {
-        var unused = node.replace(node.refresh().with(setting, value));
+        var _ = node.replace(node.refresh().with(setting, value));
     }
 
     private static void assertRefused(String reason, Executable change) {
