@@ -31,7 +31,9 @@ import java.util.Map;
 /** Tests which mail settings a node can use while it lacks the key of the stored secrets. */
 final class LockedNodeMailTest implements SecretCipher.Peers {
     private final GreenMail relay =
-            new GreenMail(new ServerSetup(0, "127.0.0.1", ServerSetup.PROTOCOL_SMTP));
+            new GreenMail(
+                    new ServerSetup(0, "127.0.0.1", ServerSetup.PROTOCOL_SMTP)
+                            .startTlsEnabled(false));
     private final Map<String, String> settings = new HashMap<>();
     private final Path directory;
 

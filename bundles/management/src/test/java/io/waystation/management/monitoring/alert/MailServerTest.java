@@ -25,7 +25,9 @@ import java.util.Map;
 /** Tests mail delivery against an embedded SMTP server. */
 final class MailServerTest {
     private final GreenMail server =
-            new GreenMail(new ServerSetup(0, "127.0.0.1", ServerSetup.PROTOCOL_SMTP));
+            new GreenMail(
+                    new ServerSetup(0, "127.0.0.1", ServerSetup.PROTOCOL_SMTP)
+                            .startTlsEnabled(false));
 
     @BeforeEach
     void open() {
