@@ -79,7 +79,7 @@ final class RequestParser {
 
     /**
      * Refuses a request in which a single embedded message occurs twice. No client sends one, and
-     * the generated parsers take quadratic time to merge the parts (CVE-2022-3171).
+     * merging the parts is expensive (CVE-2022-3171).
      */
     private static void requireNoMerging(Descriptor type, CodedInputStream input)
             throws IOException {
