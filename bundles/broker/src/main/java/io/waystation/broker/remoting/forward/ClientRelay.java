@@ -18,6 +18,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -31,6 +32,14 @@ final class ClientRelay {
 
     /** The pause between connection attempts for which no request is waiting. */
     private static final long RECONNECT_NS = TimeUnit.SECONDS.toNanos(1);
+
+    /**
+     * Idle clients register with a new master in this many turns. Otherwise their TLS handshakes
+     * would all compete with those of the clients whose requests are waiting.
+     */
+    private static final int REGISTRATION_TURNS = 16;
+
+    private static final long REGISTRATION_TURN_NS = TimeUnit.MILLISECONDS.toNanos(125);
 
     private final Shared shared;
     private final RemotingChannel client;
@@ -50,13 +59,15 @@ final class ClientRelay {
      * What the relays of a replica share.
      *
      * @param bytes the memory of all forwarded requests
+     * @param turns counts the registrations that have been given a turn
      */
     record Shared(
             MasterLocator locator,
             MasterConnector connector,
             NodeClock clock,
             SerialExecutor timers,
-            AtomicLong bytes) {}
+            AtomicLong bytes,
+            AtomicInteger turns) {}
 
     ClientRelay(Shared shared, RemotingChannel client, Registration registration) {
         this.shared = shared;
@@ -113,6 +124,7 @@ final class ClientRelay {
     synchronized boolean poll(String current) {
         if (waiting.isEmpty() && !isActive()) {
             disconnect();
+            address = "";
             return isConnecting;
         }
         advance(current);
@@ -140,17 +152,26 @@ final class ClientRelay {
         if (hasMoved || (master != null && !master.isOpen())) {
             disconnect();
         }
-        boolean mustRegister =
-                (hasMoved || nowNs() - reconnectNs >= 0)
-                        && !registration.isEmpty()
-                        && !shared.locator.isHere();
-        if (master == null && (mustRegister || !waiting.isEmpty())) {
+        if (hasMoved) {
             address = current;
+            reconnectNs = nowNs() + registrationDelayNs();
+        }
+        boolean mustRegister =
+                nowNs() - reconnectNs >= 0 && !registration.isEmpty() && !shared.locator.isHere();
+        if (master == null && (mustRegister || !waiting.isEmpty())) {
             reconnectNs = nowNs() + RECONNECT_NS;
             CompletableFuture<RemotingChannel> opened = shared.connector.connect(current, client);
             isConnecting = true;
             opened.whenComplete(this::connected);
         }
+    }
+
+    private long registrationDelayNs() {
+        if (registration.isEmpty() || registration.expectsCallback()) {
+            return 0;
+        }
+        return Math.floorMod(shared.turns.getAndIncrement(), REGISTRATION_TURNS)
+                * REGISTRATION_TURN_NS;
     }
 
     private synchronized void connected(RemotingChannel opened, @Nullable Throwable failure) {

@@ -62,6 +62,11 @@ final class Registration {
         }
     }
 
+    /** Returns whether the client may be waiting for a reply or a transaction check. */
+    synchronized boolean expectsCallback() {
+        return !requesterId.isEmpty() || !producerGroups.isEmpty();
+    }
+
     synchronized boolean isEmpty() {
         return heartbeat == null && producerGroups.isEmpty();
     }

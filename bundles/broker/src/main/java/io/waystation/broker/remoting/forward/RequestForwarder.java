@@ -53,7 +53,12 @@ public final class RequestForwarder implements AutoCloseable {
         this.access = access;
         shared =
                 new ClientRelay.Shared(
-                        locator, connector, context.clock(), context.timers(), new AtomicLong());
+                        locator,
+                        connector,
+                        context.clock(),
+                        context.timers(),
+                        new AtomicLong(),
+                        new AtomicInteger());
         timer = new OnDemandTimer(context.timers(), POLL_NS, this::poll);
     }
 

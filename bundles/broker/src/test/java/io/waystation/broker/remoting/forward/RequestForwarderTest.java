@@ -187,6 +187,31 @@ final class RequestForwarderTest {
     }
 
     @Test
+    void registersIdleConsumersWithTheSuccessorInTurns() throws Exception {
+        try (BrokerFixture leaving = new BrokerFixture()) {
+            List<String> groups = IntStream.range(0, 9).mapToObj(i -> "g" + i).toList();
+            for (String group : groups) {
+                assertCode(
+                        ResponseCode.SUCCESS,
+                        leaving.client().call(heartbeat(group, group, "T", "*")));
+            }
+            Client operator = master.client();
+            long startNs = System.nanoTime();
+
+            succeed(leaving);
+
+            for (String group : groups) {
+                awaitSuccess(
+                        operator,
+                        () ->
+                                RemotingCommand.request(RequestCode.GET_CONSUMER_CONNECTION_LIST)
+                                        .add("consumerGroup", group));
+            }
+            assertTrue(System.nanoTime() - startNs >= TimeUnit.SECONDS.toNanos(1));
+        }
+    }
+
+    @Test
     void aConsumerContinuesAtAReplicaThatNoLongerFollowsTheLog() throws Exception {
         try (BrokerFixture leaving = new BrokerFixture()) {
             Client consumer = leaving.client();
