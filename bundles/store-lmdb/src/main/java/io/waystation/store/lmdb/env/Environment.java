@@ -8,6 +8,7 @@ import org.lmdbjava.Dbi;
 import org.lmdbjava.Env;
 import org.lmdbjava.EnvFlags;
 import org.lmdbjava.LmdbException;
+import org.lmdbjava.Txn;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -18,6 +19,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 
 /**
  * An LMDB environment with one unnamed database, opened with LMDB's default, durable flags. It is
@@ -159,15 +161,29 @@ public final class Environment {
         if (!tryRetain()) {
             return null;
         }
+        ReadView pooled = idle.poll();
         try {
-            ReadView view = idle.poll();
-            if (view == null) {
-                return new ReadView(this, database, env.txnRead());
+            if (pooled == null) {
+                return viewOf(env.txnRead(), txn -> new ReadView(this, database, txn));
             }
-            view.renew();
-            return view;
-        } catch (RuntimeException failed) {
+            pooled.renew();
+            return pooled;
+        } catch (RuntimeException | Error failed) {
+            if (pooled != null) {
+                pooled.free();
+            }
             release();
+            throw failed;
+        }
+    }
+
+    /** Ends the transaction if that fails, because an environment with an open one cannot close. */
+    private static <V extends View> V viewOf(
+            Txn<ByteBuffer> txn, Function<Txn<ByteBuffer>, V> view) {
+        try {
+            return view.apply(txn);
+        } catch (RuntimeException | Error failed) {
+            txn.close();
             throw failed;
         }
     }
@@ -178,7 +194,7 @@ public final class Environment {
      */
     public WriteTxn write() {
         guard.requireIntact();
-        return new WriteTxn(guard, database, env.txnWrite());
+        return viewOf(env.txnWrite(), txn -> new WriteTxn(guard, database, txn));
     }
 
     /**
