@@ -50,6 +50,10 @@ final class ClusterRestoreTest {
             cluster.assertMessages("kept");
             Map<String, Object> request = Restores.backUpNode(cluster, directory.resolve("backup"));
             long last = cluster.send("undone");
+            if (!isStandalone) {
+                // A raft group serves before the controller has recorded its election.
+                cluster.await("the first event", () -> !cluster.admin().get("/events").isEmpty());
+            }
 
             for (int round = 1; round <= 2; round++) {
                 List<JsonNode> events = cluster.admin().get("/events").valueStream().toList();
