@@ -27,6 +27,10 @@ final class GrpcKeyRotationTest {
         producer.send(JavaClients.message("orders", "body").build());
     }
 
+    private static List<String> connections(NodeApi admin) {
+        return admin.get("/connections", Map.of("filter", "grpc plaintext")).findValuesAsText("id");
+    }
+
     @Test
     void clientsKeepSendingUntilTheirKeyIsRetired(@TempDir Path directory) throws Exception {
         AtomicReference<String> secret = new AtomicReference<>(GrpcNode.SECRET);
@@ -49,7 +53,12 @@ final class GrpcKeyRotationTest {
                     List.of("127.0.0.1"),
                     admin.get(USER + "/previous-key").findValuesAsText("address"));
 
+            List<String> before = connections(admin);
             admin.delete(USER + "/previous-key");
+            send(switching);
+            // The node also closes the old key's connection, which may interrupt this send.
+            assertThrows(Exception.class, () -> send(staying));
+            node.await("the disconnect", () -> !connections(admin).containsAll(before));
             send(switching);
             assertThrows(ClientException.class, () -> send(staying));
         }
