@@ -188,25 +188,37 @@ record GroupDeletion(
     }
 
     private TopologyPlan complete(TopologyPlan first) {
-        TopologyPlan planned = first;
         GroupName group = new GroupName(name);
-        if (texts(planned, Kind.UNCHECKED).isEmpty()) {
-            TopologyAccess.await(
-                    () -> cluster.admin().topicsOf(name).drainStatus().isDraining(),
-                    Text.of(
-                            "DRAIN_UNCONFIRMED",
-                            "Broker group {0} is marked as draining, but has not confirmed it; try"
-                                    + " again",
-                            name));
-            for (int pass = 0; pass < COUNTS; pass++) {
-                planned = recount(group);
+        TopologyPlan planned = first;
+        try {
+            if (isChecked(planned)) {
+                awaitDraining();
+                for (int pass = 0; pass < COUNTS; pass++) {
+                    planned = recount(group);
+                }
             }
-        }
-        if (texts(planned, Kind.UNCHECKED).isEmpty()) {
-            keepReaders();
+            if (isChecked(planned)) {
+                keepReaders();
+            }
+        } catch (WaystationException e) {
+            // A forced deletion treats a group that it loses now like one that was already lost.
+            planned = plan();
+            if (isChecked(planned) || !planned.obstacles().isEmpty()) {
+                throw e;
+            }
         }
         access.submit(new TopologyChange.DeleteGroup(group));
         return planned;
+    }
+
+    private void awaitDraining() {
+        TopologyAccess.await(
+                () -> cluster.admin().topicsOf(name).drainStatus().isDraining(),
+                Text.of(
+                        "DRAIN_UNCONFIRMED",
+                        "Broker group {0} is marked as draining, but has not confirmed it; try"
+                                + " again",
+                        name));
     }
 
     private TopologyPlan recount(GroupName group) {
@@ -224,6 +236,10 @@ record GroupDeletion(
                     String.join(" ", backlog));
         }
         return plan;
+    }
+
+    private static boolean isChecked(TopologyPlan plan) {
+        return texts(plan, Kind.UNCHECKED).isEmpty();
     }
 
     private static List<String> texts(TopologyPlan plan, Kind kind) {
