@@ -96,10 +96,15 @@ final class JmsQuotaTest {
             limitShop(cluster.admin(), 1);
             List<String> bodies =
                     new ArrayList<>(IntStream.range(0, 500).mapToObj(i -> "m" + i).toList());
-            List<CompletableFuture<Message>> sends =
-                    bodies.stream().map(body -> sendAsync(shop, body)).toList();
-            // This request runs after the sends, and does not wait for their responses.
-            shop.createTemporaryQueue();
+            List<CompletableFuture<Message>> sends = new ArrayList<>();
+            for (String body : bodies) {
+                sends.add(sendAsync(shop, body));
+                if (sends.size() % 100 == 0) {
+                    // This request runs after the sends, and does not wait for their responses. It
+                    // also ends their batch, which would delay only the sends that follow it.
+                    shop.createTemporaryQueue();
+                }
+            }
             Queue queue = other.createQueue(QUEUE);
             other.createProducer().send(queue, "other");
             assertFalse(sends.getLast().isDone());
