@@ -35,6 +35,9 @@ final class SegmentMaintenance {
     private final ScheduledExecutorService executor;
     private final Object lock = new Object();
 
+    /** Guarded by the lock. */
+    private boolean isRetryScheduled;
+
     private long lastUnmapNs = System.nanoTime();
 
     SegmentMaintenance(Path directory, Segments segments, ScheduledExecutorService executor) {
@@ -97,10 +100,20 @@ final class SegmentMaintenance {
                             "{} is isolated and stays unsealed: {}", segment, damaged.getMessage());
                 } catch (LmdbException | WaystationException failed) {
                     log.warn("{} could not be sealed; will retry", segment, failed);
-                    submit(this::sealAll, RETRY_MS);
+                    if (!isRetryScheduled) {
+                        isRetryScheduled = true;
+                        submit(this::retrySealing, RETRY_MS);
+                    }
                     return;
                 }
             }
+        }
+    }
+
+    private void retrySealing() {
+        synchronized (lock) {
+            isRetryScheduled = false;
+            sealAll();
         }
     }
 

@@ -154,8 +154,8 @@ public final class Environment {
     /**
      * Starts a read transaction. Returns null if the environment is closed or closing.
      *
-     * @throws LmdbException if LMDB cannot start the transaction, for example because there are too
-     *     many readers
+     * @throws WaystationException ({@code RETRY}) if LMDB cannot start the transaction, for example
+     *     because there are too many readers, or the environment must be reopened
      */
     public @Nullable ReadView tryRead() {
         if (!tryRetain()) {
@@ -173,7 +173,22 @@ public final class Environment {
                 pooled.free();
             }
             release();
+            if (failed instanceof LmdbException) {
+                throw new WaystationException(
+                        Category.RETRY,
+                        "Cannot read " + guard.directory() + ": " + failed.getMessage(),
+                        failed);
+            }
             throw failed;
+        }
+    }
+
+    /** Returns whether the environment is open for writing, and no failed write has disabled it. */
+    public boolean isWritable() {
+        try (ReadView view = tryRead()) {
+            return view != null && !env.isReadOnly();
+        } catch (WaystationException failed) {
+            return !LmdbErrors.mustReopen(failed);
         }
     }
 

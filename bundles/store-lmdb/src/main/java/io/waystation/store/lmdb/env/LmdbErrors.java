@@ -60,13 +60,14 @@ public final class LmdbErrors {
         return failure instanceof WaystationException ours && ours.category() == Category.RETRY;
     }
 
-    /** Returns whether the environment rejects all writes until it is reopened. */
+    /** Returns whether the environment rejects all transactions until it is reopened. */
     public static boolean mustReopen(RuntimeException failure) {
         return code(failure) == MDB_PANIC;
     }
 
     private static int code(RuntimeException failure) {
-        return failure instanceof LmdbNativeException known ? known.resultCode() : 0;
+        Throwable origin = isRetry(failure) ? failure.getCause() : failure;
+        return origin instanceof LmdbNativeException known ? known.resultCode() : 0;
     }
 
     private static boolean isAlmostFull(Path directory) {

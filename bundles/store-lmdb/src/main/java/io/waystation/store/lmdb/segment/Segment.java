@@ -237,6 +237,14 @@ public final class Segment {
         openForWriting();
     }
 
+    /** After a failed write of its meta page, LMDB refuses reads too until it is reopened. */
+    private synchronized void reopenUnlessWritable() {
+        Environment current = environment;
+        if (!isClosed && (current == null || !current.isWritable())) {
+            reopenForWriting();
+        }
+    }
+
     WriteTxn write() {
         Environment current = environment;
         if (current == null) {
@@ -261,6 +269,8 @@ public final class Segment {
      */
     void seal() {
         try {
+            // The reopening after an earlier attempt may have failed too.
+            reopenUnlessWritable();
             // Check LMDB's pages before merging the key index, because the merge reads pages that
             // may have been corrupted on disk since they were written.
             runToCompletion(guard.scrub());
@@ -270,6 +280,9 @@ public final class Segment {
         } catch (StoreDamagedException damaged) {
             isUnsealable = true;
             throw damaged;
+        } catch (LmdbException failed) {
+            reopenUnlessWritable();
+            throw failed;
         }
     }
 
@@ -382,6 +395,9 @@ public final class Segment {
         } else if (current != null) {
             current.copyTo(target);
             Directories.fsync(file);
+        } else if (!isClosed && !isIsolated()) {
+            throw new IOException(
+                    "Segment " + this + " could not be reopened after a failed write");
         }
         Directories.fsync(target);
     }

@@ -1,13 +1,18 @@
 package io.waystation.store.lmdb.env;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.waystation.spi.WaystationException;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lmdbjava.Dbi;
 
 import java.nio.file.Path;
+import java.util.stream.Stream;
 
 final class EnvironmentTest {
     @TempDir Path directory;
@@ -21,7 +26,10 @@ final class EnvironmentTest {
             Environment reader = Environment.openForReading(guard(), 1);
             reader.tryRead().close();
             append(writer, 2, 1 << 20);
-            assertThrows(Dbi.MapResizedException.class, reader::tryRead);
+            // The broker would blame an exception of another type on the message that it reads.
+            WaystationException failure = assertThrows(WaystationException.class, reader::tryRead);
+            assertEquals(WaystationException.Category.RETRY, failure.category());
+            assertInstanceOf(Dbi.MapResizedException.class, failure.getCause());
 
             reader.closeForReopening();
 
@@ -29,6 +37,16 @@ final class EnvironmentTest {
         } finally {
             writer.retire();
         }
+    }
+
+    @Test
+    void canBeReopenedAfterMoreReadsThanItPools() {
+        Environment environment = Environment.openForWriting(guard(), 16 << 20);
+        Stream.generate(environment::tryRead).limit(100).toList().forEach(ReadView::close);
+
+        environment.closeForReopening();
+
+        assertFalse(environment.isMapped());
     }
 
     private PageGuard guard() {
