@@ -6,8 +6,10 @@ import io.waystation.management.core.connect.ReplicaFacts;
 import io.waystation.spi.status.ReplicaStatistics;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -25,6 +27,9 @@ public final class Measurements {
 
     /** The node of each group's master at the previous sample, if it had one. */
     private final Map<String, String> masters = new HashMap<>();
+
+    /** The groups whose master was found to have failed at the previous sample. */
+    private final Set<String> failedOver = new HashSet<>();
 
     /** The bytes written to a group's log, without its gaps, at a point in time. */
     private record LogEnd(long atMs, long position) {}
@@ -72,7 +77,9 @@ public final class Measurements {
 
     /**
      * Omits a group's traffic if the master of the previous sample no longer responds. That master
-     * has counted the traffic until it failed, so the other replicas would report a false zero.
+     * has counted the traffic until it failed, so the other replicas would report a false zero. The
+     * next sample is omitted too, because a broker reports its last complete interval, which may
+     * still precede its election.
      */
     private void omitUnknownTraffic(
             Map<Series, Double> values, String group, List<ReplicaFacts> replicas) {
@@ -82,7 +89,12 @@ public final class Measurements {
                         .filter(replica -> replica.state() != Replica.State.SILENT)
                         .map(ReplicaFacts::node)
                         .toList();
-        if (previous != null && !responding.contains(previous)) {
+        boolean followsFailure = failedOver.remove(group);
+        boolean hasFailed = previous != null && !responding.contains(previous);
+        if (hasFailed) {
+            failedOver.add(group);
+        }
+        if (hasFailed || followsFailure) {
             TRAFFIC.forEach(measure -> values.remove(new Series(measure, group)));
         }
         ReplicaFacts master = GroupReader.newest(replicas);

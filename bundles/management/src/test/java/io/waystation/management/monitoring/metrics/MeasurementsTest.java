@@ -1,6 +1,7 @@
 package io.waystation.management.monitoring.metrics;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.waystation.management.core.connect.ReplicaFacts;
 import io.waystation.management.messaging.ZoneTraffic;
@@ -56,7 +57,7 @@ final class MeasurementsTest {
     }
 
     @Test
-    void theTrafficOfAFailedMasterIsUnknownForOneSample() {
+    void theTrafficOfAFailedMasterIsUnknownForTwoSamples() {
         Measurements measurements = new Measurements();
         Series sent = new Series(Measure.MESSAGES_IN, "g1");
         ReplicaFacts slave = report("n2", "slave", 900);
@@ -69,7 +70,8 @@ final class MeasurementsTest {
         assertEquals(
                 Set.of(new Series(Measure.DISK, "n2"), new Series(Measure.HEAP, "n2")),
                 measurements.sample(10_000, failed).keySet());
-        assertEquals(0.0, measurements.sample(20_000, failed).get(sent));
+        assertFalse(measurements.sample(20_000, failed).containsKey(sent));
+        assertEquals(0.0, measurements.sample(30_000, failed).get(sent));
     }
 
     @Test
