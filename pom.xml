@@ -6,7 +6,7 @@
 
   <groupId>io.waystation</groupId>
   <artifactId>waystation</artifactId>
-  <version>1.2.0</version>
+  <version>2.0.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Waystation</name>
   <description>A highly available message-queue appliance, compatible with RocketMQ clients</description>

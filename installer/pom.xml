@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.waystation</groupId>
     <artifactId>waystation</artifactId>
-    <version>1.2.0</version>
+    <version>2.0.0-SNAPSHOT</version>
     <relativePath>../pom.xml</relativePath>
   </parent>
   <artifactId>waystation-installer</artifactId>

@@ -17,7 +17,7 @@
 
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <waystation.version>1.2.0</waystation.version>
+    <waystation.version>2.0.0-SNAPSHOT</waystation.version>
     <waystation.repository>file:///usr/lib/waystation/maven</waystation.repository>
   </properties>
 

@@ -6,7 +6,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.waystation</groupId>
   <artifactId>waystation-rocketmq-proxy</artifactId>
-  <version>1.2.0</version>
+  <version>2.0.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Waystation tests: Apache RocketMQ proxy</name>
 
