@@ -101,6 +101,12 @@ public final class Backoff {
         return hold != null && !hold.isUnclaimed() && hold.paused != consumer;
     }
 
+    /** Returns the consumer that a message's hold pauses, or null. */
+    public @Nullable Receiver pausedBy(Subscription subscription, QueuedMessage message) {
+        Hold hold = holdOf(subscription, message);
+        return hold == null || hold.isUnclaimed() ? null : hold.paused;
+    }
+
     /** Returns whether a consumer must wait, given the first message that is not hidden from it. */
     public boolean pauses(Receiver consumer, QueuedMessage next) {
         Subscription subscription = consumer.cursor().subscription();

@@ -1,5 +1,6 @@
 package io.waystation.broker.jms.queue;
 
+import io.waystation.broker.jms.selector.IndexKeys;
 import io.waystation.broker.jms.selector.Selector;
 
 import org.jspecify.annotations.Nullable;
@@ -9,7 +10,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -19,8 +22,9 @@ import java.util.function.Predicate;
  * message before that position is in the window.
  *
  * <p>If the window is full of message groups that a consumer may not take, that consumer gets a
- * <em>bypass</em>: a cursor of its own that leaves those groups out. Each cursor has all of a
- * group's first messages or none, so the group's order does not depend on which cursor is used.
+ * <em>bypass</em>: a cursor that leaves those groups out, and is shared by the consumers that it
+ * suits. Each cursor has all of a group's first messages or none, so the group's order does not
+ * depend on which cursor is used.
  */
 public final class Cursor {
     static final long END = Long.MAX_VALUE;
@@ -77,11 +81,28 @@ public final class Cursor {
         return null;
     }
 
+    /** Returns whether no consumer can find a message here until one becomes available. */
+    public boolean isExhausted() {
+        return frontier == END && window.isEmpty();
+    }
+
+    /** Visits the messages in the window, and the first message of each group that is left out. */
+    public void forEachKnown(Consumer<QueuedMessage> visitor) {
+        window.values().forEach(visitor);
+        skippedGroups.values().forEach(visitor);
+    }
+
+    /** Returns whether this bypass is open, and leaves out no group that a consumer may take. */
+    public boolean suits(Predicate<QueuedMessage> isEligible) {
+        return !isClosed && skippedGroups.values().stream().noneMatch(isEligible);
+    }
+
     /**
-     * Returns whether the consumer of a bypass still needs it, and misses no group because of it.
+     * Returns the index keys of which a matching message has one, or {@link IndexKeys#NONE} if any
+     * message may match.
      */
-    public boolean isStillNeeded(Cursor shared, Predicate<QueuedMessage> isEligible) {
-        return shared.frontier != END && skippedGroups.values().stream().noneMatch(isEligible);
+    Set<Long> keys() {
+        return selector.requiredKeys().isEmpty() ? Set.of(IndexKeys.NONE) : selector.requiredKeys();
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.waystation.broker.jms.queue;
 
+import io.waystation.broker.jms.selector.IndexKeys;
 import io.waystation.broker.jms.selector.Selector;
 import io.waystation.broker.jms.store.Payloads;
 import io.waystation.spi.alarm.ReplicaAlarms;
@@ -7,11 +8,17 @@ import io.waystation.wire.jms.JmsFields;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.LongStream;
 
 /**
  * Manages the open {@linkplain Cursor cursors} and prefetches messages into them. Each cursor
@@ -67,6 +74,13 @@ public final class Cursors {
             selectorChars += selector.text().length();
             cursor = new Cursor(subscription, selector);
             subscription.cursors.put(selector, cursor);
+            subscription.activeCursors.add(cursor);
+            for (long key : cursor.keys()) {
+                subscription
+                        .cursorsByKey
+                        .computeIfAbsent(key, _ -> new LinkedHashSet<>())
+                        .add(cursor);
+            }
             open.add(cursor);
             resizeWindows();
         }
@@ -77,10 +91,17 @@ public final class Cursors {
 
     /** Unregisters one of the consumers that use a cursor. */
     public void close(Cursor cursor) {
-        cursor.subscription.consumers--;
+        Subscription subscription = cursor.subscription;
+        subscription.consumers--;
         if (--cursor.consumers == 0) {
-            cursor.subscription.cursors.remove(cursor.selector);
+            subscription.cursors.remove(cursor.selector);
+            subscription.activeCursors.remove(cursor);
+            for (long key : cursor.keys()) {
+                subscription.cursorsByKey.computeIfPresent(
+                        key, (_, all) -> all.remove(cursor) && all.isEmpty() ? null : all);
+            }
             selectorChars -= cursor.selector.text().length();
+            closeBypasses(cursor, _ -> true);
             discard(cursor);
         }
     }
@@ -101,7 +122,7 @@ public final class Cursors {
             return Progress.FULL;
         }
         if (cursor.selector.matchesAll() && cursor.skippedGroups.isEmpty()) {
-            cursor.endScan(scans.readNow(begin(cursor)), windowSize);
+            endScan(cursor, scans.readNow(begin(cursor)));
             return Progress.LOADED;
         }
         cursor.isScanning = true;
@@ -111,10 +132,32 @@ public final class Cursors {
                 cursor.isLongScan,
                 () -> cursor.isClosed ? null : begin(cursor),
                 result -> {
-                    cursor.endScan(result, windowSize);
+                    endScan(cursor, result);
                     onScanned.accept(cursor.subscription);
                 });
         return Progress.SCANNING;
+    }
+
+    private void endScan(Cursor cursor, Scan.Result result) {
+        cursor.endScan(result, windowSize);
+        if (cursor.frontier == Cursor.END) {
+            closeBypasses(cursor, _ -> true);
+        }
+    }
+
+    /**
+     * Returns the bypass that leaves out the most groups among those that suit a consumer, or null.
+     *
+     * @param isFree tells the groups that any consumer may take. A bypass that leaves one out suits
+     *     nobody, and is closed
+     */
+    public @Nullable Cursor findBypass(
+            Cursor shared, Predicate<QueuedMessage> isEligible, Predicate<QueuedMessage> isFree) {
+        closeBypasses(shared, bypass -> !bypass.suits(isFree));
+        return shared.bypasses.stream()
+                .filter(bypass -> bypass.suits(isEligible))
+                .max(Comparator.comparingInt(bypass -> bypass.skippedGroups.size()))
+                .orElse(null);
     }
 
     /**
@@ -148,10 +191,12 @@ public final class Cursors {
         return result;
     }
 
-    public void closeBypass(Cursor shared, Cursor bypass) {
-        shared.bypasses.remove(bypass);
-        skippedGroups -= bypass.skippedGroups.size();
-        discard(bypass);
+    private void closeBypasses(Cursor shared, Predicate<Cursor> isObsolete) {
+        for (Cursor bypass : shared.bypasses.stream().filter(isObsolete).toList()) {
+            shared.bypasses.remove(bypass);
+            skippedGroups -= bypass.skippedGroups.size();
+            discard(bypass);
+        }
     }
 
     void reportLimits(ReplicaAlarms alarms) {
@@ -160,7 +205,7 @@ public final class Cursors {
 
     void added(Subscription subscription, QueuedMessage message) {
         JmsFields envelope = null;
-        for (Cursor cursor : subscription.cursors.values()) {
+        for (Cursor cursor : candidates(subscription, message.keys())) {
             if (!cursor.wants(message) || !cursor.selector.mayMatch(message.keys())) {
                 continue;
             }
@@ -173,8 +218,22 @@ public final class Cursors {
                     ? cursor.selector.matchesAll()
                     : cursor.selector.matches(envelope, message.deliveryCount())) {
                 cursor.offer(message, windowSize);
+                subscription.activeCursors.add(cursor);
             }
         }
+    }
+
+    /** Returns the cursors that may match a message with the given keys. One may occur twice. */
+    private static Collection<Cursor> candidates(Subscription subscription, IndexKeys keys) {
+        if (subscription.cursors.size() <= 1) {
+            return subscription.cursors.values();
+        }
+        List<Cursor> cursors = new ArrayList<>();
+        LongStream.of(IndexKeys.NONE, keys.messageId(), keys.correlationId())
+                .distinct()
+                .forEach(key ->
+                        cursors.addAll(subscription.cursorsByKey.getOrDefault(key, Set.of())));
+        return cursors;
     }
 
     private Scan begin(Cursor cursor) {

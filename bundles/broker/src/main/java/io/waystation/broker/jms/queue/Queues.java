@@ -99,7 +99,7 @@ public final class Queues {
      */
     public void take(Subscription subscription, QueuedMessage message) {
         available.remove(subscription, message);
-        for (Cursor cursor : subscription.cursors.values()) {
+        for (Cursor cursor : subscription.activeCursors) {
             cursor.skip(message);
         }
         backoff.forget(message);

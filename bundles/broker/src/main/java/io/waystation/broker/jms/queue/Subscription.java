@@ -9,9 +9,11 @@ import io.waystation.wire.jms.JmsSetting;
 
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -30,6 +32,12 @@ public final class Subscription {
     private final SubscriptionSpec spec;
     final Counters counters = new Counters();
     final Map<Selector, Cursor> cursors = new LinkedHashMap<>();
+
+    /** The cursors by {@linkplain Cursor#keys index key}. */
+    final Map<Long, Set<Cursor>> cursorsByKey = HashMap.newHashMap(1);
+
+    /** Includes every cursor that is not {@linkplain Cursor#isExhausted exhausted}. */
+    final Set<Cursor> activeCursors = LinkedHashSet.newLinkedHashSet(1);
 
     /** The runs of each priority that is in use. */
     final Map<Integer, PackedTable<QueuedMessage>> runs = HashMap.newHashMap(1);
@@ -99,21 +107,19 @@ public final class Subscription {
         return consumers;
     }
 
-    /** Returns whether no consumer can find a message until one becomes available. */
-    public boolean isExhausted() {
-        for (Cursor cursor : cursors.values()) {
-            if (cursor.frontier != Cursor.END
-                    || !cursor.window.isEmpty()
-                    || !cursor.bypasses.isEmpty()) {
-                return false;
-            }
-        }
-        return true;
+    /** Returns the cursors in which a consumer may find a message. */
+    public Iterable<Cursor> activeCursors() {
+        activeCursors.removeIf(Cursor::isExhausted);
+        return activeCursors;
     }
 
     /** Restricts delivery to the exclusive consumer with the given rank. */
     public void admitOnly(long exclusiveRank) {
         admittedRank = exclusiveRank;
+    }
+
+    public long admittedRank() {
+        return admittedRank;
     }
 
     /** Returns whether a consumer may receive messages. An ordinary consumer has the rank 0. */

@@ -1,5 +1,6 @@
 package io.waystation.broker.jms.session;
 
+import io.waystation.broker.jms.queue.Cursor;
 import io.waystation.broker.jms.queue.DeadLetter;
 import io.waystation.broker.jms.queue.Limit;
 import io.waystation.broker.jms.queue.QueueStore;
@@ -83,6 +84,14 @@ final class Deliveries {
     boolean mayTake(QueueConsumer consumer, QueuedMessage message) {
         return groups.allows(consumer, message)
                 && !store.queues().backoff().hides(consumer, message);
+    }
+
+    /** Returns the only consumer that may take a message; null if that is any consumer, or none. */
+    @Nullable QueueConsumer claimant(Cursor cursor, QueuedMessage message) {
+        QueueConsumer bound = groups.consumerOf(cursor, message);
+        return bound != null
+                ? bound
+                : (QueueConsumer) store.queues().backoff().pausedBy(cursor.subscription(), message);
     }
 
     /** Starts releasing the message groups of a consumer that is being closed. */

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 
 /**
  * Assigns available messages round robin to consumers that have credit. Consumers in other zones
@@ -43,6 +44,10 @@ public final class Dispatcher {
 
     private final Map<Subscription, WaitingConsumers> waiting = new HashMap<>();
     private final Set<Subscription> throttled = new LinkedHashSet<>();
+
+    /** The consumers that have left the {@link #waiting} ones while their socket is full. */
+    private final Set<QueueConsumer> stalled = new LinkedHashSet<>();
+
     private final Map<ClientConnection, List<JmsFields>> pushes = new LinkedHashMap<>();
     private final List<QueueConsumer> satisfied = new ArrayList<>();
     private final Runnable wakeUp;
@@ -65,22 +70,26 @@ public final class Dispatcher {
     void close(QueueConsumer consumer) {
         deliveries.abandonGroups(consumer);
         remove(consumer);
-        closeBypass(consumer);
+        stalled.remove(consumer);
     }
 
-    private void closeBypass(QueueConsumer consumer) {
-        if (consumer.bypass != null) {
-            store.cursors().closeBypass(consumer.cursor, consumer.bypass);
-            consumer.bypass = null;
+    /** Takes a consumer off a bypass that no longer suits it, and returns whether it did. */
+    private boolean leavesBypass(QueueConsumer consumer) {
+        if (consumer.bypass == null
+                || consumer.bypass.suits(message -> deliveries.mayTake(consumer, message))) {
+            return false;
         }
+        consumer.bypass = null;
+        return true;
     }
 
-    private void reviewBypass(QueueConsumer consumer) {
-        if (consumer.bypass != null
-                && !consumer.bypass.isStillNeeded(
-                        consumer.cursor, message -> deliveries.mayTake(consumer, message))) {
-            closeBypass(consumer);
-        }
+    /** Puts a consumer on an existing bypass, and returns false if none suits it. */
+    private boolean joinsBypass(QueueConsumer consumer) {
+        Predicate<QueuedMessage> isEligible = message -> deliveries.mayTake(consumer, message);
+        Predicate<QueuedMessage> isFree =
+                isEligible.and(message -> deliveries.claimant(consumer.cursor, message) == null);
+        consumer.bypass = store.cursors().findBypass(consumer.cursor, isEligible, isFree);
+        return consumer.bypass != null;
     }
 
     private void remove(QueueConsumer consumer) {
@@ -95,6 +104,12 @@ public final class Dispatcher {
 
     /** Resumes dispatch for the subscriptions that were throttled by slow consumers. */
     public void resumeThrottled() {
+        stalled.forEach(this::add);
+        stalled.clear();
+        markThrottledReady();
+    }
+
+    private void markThrottledReady() {
         throttled.forEach(store.queues()::markReady);
         throttled.clear();
     }
@@ -112,10 +127,6 @@ public final class Dispatcher {
             Subscription subscription = store.queues().nextReady();
             serve(subscription, false, budget);
             serve(subscription, true, remoteBudget);
-            WaitingConsumers consumers = waiting.get(subscription);
-            if (consumers != null && subscription.isExhausted()) {
-                consumers.unanswered().forEach(this::foundNothing);
-            }
         }
         pushes.forEach(this::pushAfterCommit);
         pushes.clear();
@@ -134,28 +145,31 @@ public final class Dispatcher {
         consumer.completeFlow();
     }
 
-    /** Stops as soon as the subscription has nothing left, so that idle consumers cost nothing. */
     private void serve(Subscription subscription, boolean isRemote, WorkBudget budget) {
         WaitingConsumers consumers = waiting.get(subscription);
         if (consumers == null) {
             return;
         }
         long firstRoundEnd = consumers.lastTurn();
-        boolean isExhausted = subscription.isExhausted();
-        QueueConsumer consumer = consumers.after(0);
-        while (consumer != null && !isExhausted && !budget.isSpent()) {
-            long turn = consumer.turn;
-            if (consumer.connection.isRemote() == isRemote) {
-                if (turn <= firstRoundEnd) {
-                    reviewBypass(consumer);
-                }
-                if (canReceive(consumer) && step(consumer, budget)) {
-                    consumers.moveToEnd(consumer);
-                    continueRange(consumer, budget);
-                    isExhausted = subscription.isExhausted();
-                }
+        DispatchPass pass = new DispatchPass(subscription, consumers, isRemote, deliveries);
+        for (QueueConsumer consumer = pass.next();
+                consumer != null && !budget.isSpent();
+                consumer = pass.next()) {
+            if (consumer.turn <= firstRoundEnd) {
+                leavesBypass(consumer);
             }
-            consumer = consumers.after(turn);
+            if (canReceive(consumer) && step(consumer, pass, budget)) {
+                consumers.moveToEnd(consumer);
+                pass.add(consumer);
+                continueRange(consumer, budget);
+            }
+        }
+        for (QueueConsumer consumer : consumers.unanswered()) {
+            if (consumer.isOnStandby() || !consumer.hasCredit()) {
+                satisfied.add(consumer);
+            } else if (pass.hasNothingFor(consumer)) {
+                foundNothing(consumer);
+            }
         }
         // Dispatch this subscription again, because the deliveries may have freed space in the
         // cursor's window. The messages that are loaded next may belong to a message group that is
@@ -201,6 +215,9 @@ public final class Dispatcher {
             satisfied.add(consumer);
         } else if (!link.isWritable()) {
             link.whenWritable(this::onSocketDrained);
+            remove(consumer);
+            stalled.add(consumer);
+            return false;
         } else if (consumer.connection.unsentBytes < CONNECTION_UNSENT_BYTES_MAX
                 && unsentBytes < UNSENT_BYTES_MAX) {
             return true;
@@ -219,15 +236,14 @@ public final class Dispatcher {
      * Performs one dispatch step for a consumer: delivers or expires one message, or scans for more
      * messages. Returns false if there is nothing to do for the consumer.
      */
-    private boolean step(QueueConsumer consumer, WorkBudget budget) {
-        if (consumer.isOnStandby()) {
-            satisfied.add(consumer);
-            return false;
-        }
+    private boolean step(QueueConsumer consumer, DispatchPass pass, WorkBudget budget) {
         Cursor cursor = consumer.bypass == null ? consumer.cursor : consumer.bypass;
         QueuedMessage message = cursor.first(each -> deliveries.mayTake(consumer, each));
         if (message == null) {
-            return load(consumer, cursor, budget);
+            // Another consumer of the bypass may just have left out one of this one's groups.
+            return leavesBypass(consumer)
+                    ? step(consumer, pass, budget)
+                    : load(consumer, cursor, pass, budget);
         }
         Backoff backoff = store.queues().backoff();
         if (backoff.pauses(consumer, message)) {
@@ -246,10 +262,15 @@ public final class Dispatcher {
     }
 
     /** Looks for more messages, and returns whether the consumer's next step may find one. */
-    private boolean load(QueueConsumer consumer, Cursor cursor, WorkBudget budget) {
+    private boolean load(
+            QueueConsumer consumer, Cursor cursor, DispatchPass pass, WorkBudget budget) {
         Cursors.Progress progress = store.cursors().advance(cursor, store.queues()::markReady);
         if (progress == Cursors.Progress.SCANNING) {
+            pass.narrow(consumer, cursor, false);
             return false;
+        }
+        if (progress == Cursors.Progress.FULL && consumer.bypass == null && joinsBypass(consumer)) {
+            return step(consumer, pass, budget);
         }
         Cursor bypass =
                 progress == Cursors.Progress.FULL
@@ -258,6 +279,7 @@ public final class Dispatcher {
         if (bypass != null) {
             consumer.bypass = bypass;
         } else if (progress != Cursors.Progress.LOADED) {
+            pass.narrow(consumer, cursor, true);
             foundNothing(consumer);
             return false;
         }
@@ -267,9 +289,7 @@ public final class Dispatcher {
 
     private void foundNothing(QueueConsumer consumer) {
         // receiveNoWait must find a message whose commit has returned.
-        if (!consumer.isDraining()
-                || !consumer.hasCredit()
-                || !consumer.subscription().awaitsCopies()) {
+        if (!consumer.isDraining() || !consumer.subscription().awaitsCopies()) {
             satisfied.add(consumer);
         }
     }
@@ -308,7 +328,7 @@ public final class Dispatcher {
                     connection.unsentBytes -= bytes;
                     unsentBytes -= bytes;
                     if (!throttled.isEmpty()) {
-                        resumeThrottled();
+                        markThrottledReady();
                         wakeUp.run();
                     }
                 });

@@ -1,5 +1,6 @@
 package io.waystation.broker.jms.session;
 
+import io.waystation.broker.jms.queue.Cursor;
 import io.waystation.broker.jms.queue.QueuedMessage;
 import io.waystation.spi.env.NodeClock;
 import io.waystation.wire.jms.JmsField;
@@ -86,15 +87,28 @@ final class MessageGroups {
         if (binding != null) {
             return binding.consumer == consumer;
         }
-        // This message group has no unacknowledged deliveries. Keep it with its last consumer,
-        // unless that consumer is closed or has a different selector. With a different selector, it
-        // might never accept this message.
+        QueueConsumer last = lastConsumer(key, consumer.cursor);
+        return last == null || last == consumer;
+    }
+
+    /** Returns the consumer to which a message's group is bound, as a cursor's consumers see it. */
+    @Nullable QueueConsumer consumerOf(Cursor cursor, QueuedMessage message) {
+        if (message.group() == QueuedMessage.NO_GROUP) {
+            return null;
+        }
+        Key key = new Key(cursor.subscription().id(), message.group());
+        Binding binding = busy.get(key);
+        return binding == null ? lastConsumer(key, cursor) : binding.consumer;
+    }
+
+    /**
+     * Returns the consumer that keeps a group without unacknowledged deliveries: its last one,
+     * unless that is inactive or has a different selector. With a different selector, it might
+     * never accept the next message.
+     */
+    private @Nullable QueueConsumer lastConsumer(Key key, Cursor cursor) {
         QueueConsumer last = idle.get(key);
-        return last == null
-                || last == consumer
-                || last.isClosed
-                || last.isOnStandby()
-                || last.cursor != consumer.cursor;
+        return last != null && last.isActive() && last.cursor == cursor ? last : null;
     }
 
     void acquired(Delivery delivery, @Nullable QueueConsumer consumer) {

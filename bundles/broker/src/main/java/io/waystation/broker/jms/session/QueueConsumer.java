@@ -34,9 +34,10 @@ final class QueueConsumer implements Backoff.Receiver {
     private final Credit credit;
     boolean isClosed;
 
-    /**
-     * The place among the {@link WaitingConsumers}, the lowest first; 0 if it is not one of them.
-     */
+    /** The lane among the {@link WaitingConsumers}; null if this is not one of them. */
+    WaitingConsumers.@Nullable Lane lane;
+
+    /** The place among the {@link WaitingConsumers}, the lowest first. */
     long turn;
 
     /** The cursor that leaves out the message groups that fill the shared one, or null. */

@@ -1,11 +1,14 @@
 package io.waystation.broker.jms.session;
 
+import io.waystation.broker.jms.queue.Cursor;
+
 import org.jspecify.annotations.Nullable;
 
+import java.util.HashMap;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -15,42 +18,63 @@ import java.util.TreeMap;
  */
 final class WaitingConsumers {
 
-    private final NavigableMap<Long, QueueConsumer> byTurn = new TreeMap<>();
+    private final Map<Lane, NavigableMap<Long, QueueConsumer>> lanes = new HashMap<>();
+    private final Map<Long, QueueConsumer> exclusiveByRank = new HashMap<>();
     private final Set<QueueConsumer> unanswered = new LinkedHashSet<>();
     private long lastTurn;
 
+    /** The consumers that have the same selector, and are all local or all in other zones. */
+    record Lane(Cursor cursor, boolean isRemote) {}
+
     /** Records a {@code FLOW} request. A consumer that is already waiting keeps its turn. */
     void add(QueueConsumer consumer) {
-        if (consumer.turn == 0) {
+        Lane lane = new Lane(consumer.cursor, consumer.connection.isRemote());
+        if (!lane.equals(consumer.lane)) {
+            remove(consumer);
+            consumer.lane = lane;
+            lanes.computeIfAbsent(lane, _ -> new TreeMap<>());
             moveToEnd(consumer);
+        }
+        if (consumer.isExclusive()) {
+            exclusiveByRank.put(consumer.exclusiveRank, consumer);
         }
         unanswered.add(consumer);
     }
 
     void moveToEnd(QueueConsumer consumer) {
-        byTurn.remove(consumer.turn);
+        Map<Long, QueueConsumer> byTurn = Objects.requireNonNull(lanes.get(consumer.lane));
+        byTurn.remove(consumer.turn, consumer);
         consumer.turn = ++lastTurn;
         byTurn.put(consumer.turn, consumer);
     }
 
     void remove(QueueConsumer consumer) {
-        byTurn.remove(consumer.turn);
-        consumer.turn = 0;
+        Map<Long, QueueConsumer> byTurn = lanes.get(consumer.lane);
+        if (byTurn != null && byTurn.remove(consumer.turn, consumer) && byTurn.isEmpty()) {
+            lanes.remove(consumer.lane);
+        }
+        consumer.lane = null;
+        exclusiveByRank.remove(consumer.exclusiveRank);
         unanswered.remove(consumer);
     }
 
-    @Nullable QueueConsumer after(long turn) {
-        Map.Entry<Long, QueueConsumer> next = byTurn.higherEntry(turn);
+    @Nullable QueueConsumer after(Lane lane, long turn) {
+        NavigableMap<Long, QueueConsumer> byTurn = lanes.get(lane);
+        Map.Entry<Long, QueueConsumer> next = byTurn == null ? null : byTurn.higherEntry(turn);
         return next == null ? null : next.getValue();
+    }
+
+    @Nullable QueueConsumer exclusive(long rank) {
+        return exclusiveByRank.get(rank);
     }
 
     long lastTurn() {
         return lastTurn;
     }
 
-    /** Returns a copy of the consumers whose {@code FLOW} request has no response yet. */
-    List<QueueConsumer> unanswered() {
-        return List.copyOf(unanswered);
+    /** Returns the consumers whose {@code FLOW} request has no response yet. */
+    Iterable<QueueConsumer> unanswered() {
+        return unanswered;
     }
 
     void answered(QueueConsumer consumer) {
@@ -58,6 +82,6 @@ final class WaitingConsumers {
     }
 
     boolean isEmpty() {
-        return byTurn.isEmpty();
+        return lanes.isEmpty();
     }
 }
