@@ -26,14 +26,17 @@ public record FeatureLevel(int number) {
     /** The formats added by the fifth release, 1.1.0. */
     public static final FeatureLevel V5 = new FeatureLevel(5);
 
-    /** The formats added by 1.2.0, which is not released yet. New formats go into this level. */
+    /** The formats added by the sixth release, 1.2.0. */
     public static final FeatureLevel V6 = new FeatureLevel(6);
+
+    /** The formats added by 2.0.0, which is not released yet. New formats go into this level. */
+    public static final FeatureLevel V7 = new FeatureLevel(7);
 
     /**
      * The highest level that this release supports. Do not gate a feature on this constant; use a
      * numbered one such as {@link #V2}.
      */
-    public static final FeatureLevel LATEST = V6;
+    public static final FeatureLevel LATEST = V7;
 
     public FeatureLevel {
         Check.input(number >= 1, "A feature level must be 1 or greater: %s", number);
