@@ -15,6 +15,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * An in-memory network of node transports, in which a node can be partitioned. Each node has one
@@ -57,6 +58,16 @@ public final class MemoryNetwork implements AutoCloseable {
         }
     }
 
+    /** Runs a task in a node's next send, on the sending thread. */
+    void beforeNextSend(NodeId id, Runnable task) {
+        node(id).beforeSend.set(task);
+    }
+
+    /** Returns a future that completes once a node's I/O thread has handled the events so far. */
+    Future<?> drained(NodeId id) {
+        return node(id).io.submit(() -> {});
+    }
+
     /** Returns another node's end of the channel, or null if it is closed or unreachable. */
     private @Nullable Endpoint reachableEndpoint(Endpoint from, NodeId to) {
         Node target = nodes.get(to);
@@ -72,6 +83,7 @@ public final class MemoryNetwork implements AutoCloseable {
     private final class Node implements NodeTransport {
         private final NodeId id;
         private final ExecutorService io;
+        private final AtomicReference<Runnable> beforeSend = new AtomicReference<>(() -> {});
         private final Map<String, Endpoint> ends = new ConcurrentHashMap<>();
 
         Node(NodeId id) {
@@ -139,6 +151,7 @@ public final class MemoryNetwork implements AutoCloseable {
 
         @Override
         public boolean send(NodeId to, ByteBuffer message) {
+            node.beforeSend.getAndSet(() -> {}).run();
             Endpoint target = reachableEndpoint(this, to);
             if (target == null) {
                 return false;
@@ -161,9 +174,8 @@ public final class MemoryNetwork implements AutoCloseable {
         public void close() {
             node.ends.remove(name, this);
             notifyPeers(false);
-            Future<?> drained = node.io.submit(() -> {});
             try {
-                drained.get();
+                drained(node.id).get();
             } catch (InterruptedException | ExecutionException stopping) {
                 throw new IllegalStateException(stopping);
             }

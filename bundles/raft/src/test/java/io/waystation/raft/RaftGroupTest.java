@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** Tests the guarantees of a {@link RaftGroup} with one member and with three. */
@@ -99,6 +100,46 @@ class RaftGroupTest {
                     () -> "the time of an election");
             members.open(ids.get(2));
 
+            awaitAll(members, committed);
+        }
+    }
+
+    @Test
+    void aQueuedAppendDoesNotBlockTheTransportWhenTheLeaderIsLost(@TempDir Path directory)
+            throws Exception {
+        List<String> committed = new ArrayList<>();
+        CompletableFuture<Void> held = new CompletableFuture<>();
+        CompletableFuture<Void> released = new CompletableFuture<>();
+        // With five members, the failover does not need the one that is held.
+        try (RaftGroupCluster members = new RaftGroupCluster(directory, 5, NO_SNAPSHOTS)) {
+            commit(members, committed, 1);
+            awaitAll(members, committed);
+            NodeId leader = members.leader().id();
+            NodeId slow =
+                    members.ids().stream().filter(id -> !id.equals(leader)).findAny().orElseThrow();
+            try {
+                // An idle follower only responds to heartbeats, on the thread that also appends.
+                members.network()
+                        .beforeNextSend(
+                                slow,
+                                () -> {
+                                    held.complete(null);
+                                    released.join();
+                                });
+                held.get();
+                commit(members, committed, 1);
+                members.network().drained(slow).get();
+
+                members.network().partition(leader);
+
+                // SOFAJRaft would give up waiting for the held thread after 15 s.
+                members.network().drained(slow).get(10, TimeUnit.SECONDS);
+                members.leaderOtherThan(leader);
+                members.network().drained(slow).get(10, TimeUnit.SECONDS);
+            } finally {
+                released.complete(null);
+            }
+            members.network().heal(leader);
             awaitAll(members, committed);
         }
     }

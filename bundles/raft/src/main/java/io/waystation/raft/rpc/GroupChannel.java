@@ -123,7 +123,7 @@ public final class GroupChannel implements ChannelListener, AutoCloseable {
             @Nullable LogOwner owner,
             VoteGate gate) {
         this.workers = workers;
-        this.requests = new RequestDispatcher(workers, owner, gate);
+        this.requests = new RequestDispatcher(name, workers, owner, gate);
         this.gate = gate;
         // Only a broker group's log has an owner. The controller keeps its short timeouts: its
         // elections move no master, and a failed slave blocks writes until it has a leader.

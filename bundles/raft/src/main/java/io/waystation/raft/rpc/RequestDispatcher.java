@@ -5,7 +5,6 @@ import com.alipay.sofa.jraft.rpc.Connection;
 import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcProcessor;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
-import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequestHeader;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.impl.PingRequestProcessor;
@@ -24,15 +23,31 @@ import org.jspecify.annotations.Nullable;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Dispatches requests from other members to SOFAJRaft's processors. Thread-safe; never blocks. */
+/**
+ * Dispatches requests from other members to SOFAJRaft's processors. Thread-safe; never blocks.
+ *
+ * <p>It uses neither SOFAJRaft's executors for AppendEntries requests nor its {@code onClosed}. The
+ * library waits up to 15 s for such an executor to end, and meanwhile holds a lock that both the
+ * queued requests and the transport's thread would need. See decision 0007.
+ */
 final class RequestDispatcher {
+    private static final int QUEUED_APPENDS_MAX = 4096;
+
     private final Executor workers;
+
+    /** Runs the AppendEntries requests in the order of their arrival. */
+    private final ExecutorService appendThread;
+
     private final @Nullable LogOwner owner;
     private final VoteGate gate;
     private final AppendEntriesRequestProcessor appends;
@@ -45,7 +60,15 @@ final class RequestDispatcher {
      *
      * @param owner the log's owner, or null for a member that catches up from snapshots
      */
-    RequestDispatcher(Executor workers, @Nullable LogOwner owner, VoteGate gate) {
+    RequestDispatcher(String group, Executor workers, @Nullable LogOwner owner, VoteGate gate) {
+        this.appendThread =
+                new ThreadPoolExecutor(
+                        1,
+                        1,
+                        0,
+                        TimeUnit.SECONDS,
+                        new LinkedBlockingQueue<>(QUEUED_APPENDS_MAX),
+                        Thread.ofPlatform().daemon().name(group + "-appends").factory());
         this.gate = gate;
         this.workers = workers;
         this.owner = owner;
@@ -72,14 +95,22 @@ final class RequestDispatcher {
             return;
         }
         Connection connection = connections.computeIfAbsent(from, node -> new PeerConnection());
-        Exchange exchange = new Exchange(from, connection, respond);
+        // The sender has failed the calls of a lost connection, and reuses their ids if it
+        // restarts.
+        Consumer<Message> respondIfConnected =
+                response -> {
+                    if (connection.equals(connections.get(from))) {
+                        respond.accept(response);
+                    }
+                };
+        Exchange exchange = new Exchange(from, connection, respondIfConnected);
+        Executor executor = request instanceof AppendEntriesRequest ? appendThread : workers;
         try {
-            executorOf(request)
-                    .execute(() -> {
-                        if (isAdmitted(from, request, respond)) {
-                            handle(processor, exchange, paced(request));
-                        }
-                    });
+            executor.execute(() -> {
+                if (isAdmitted(from, request, respondIfConnected)) {
+                    handle(processor, exchange, paced(request));
+                }
+            });
         } catch (RejectedExecutionException overloaded) {
             respond.accept(refusal(RaftError.EBUSY, "too many requests"));
         }
@@ -105,26 +136,6 @@ final class RequestDispatcher {
                 : request;
     }
 
-    /**
-     * Returns the executor for a request. A leader's AppendEntries requests share one executor,
-     * which preserves their order.
-     */
-    private Executor executorOf(Message request) {
-        if (!(request instanceof AppendEntriesRequest append)) {
-            return workers;
-        }
-        Executor executor =
-                appends.executorSelector()
-                        .select(
-                                appends.interest(),
-                                AppendEntriesRequestHeader.newBuilder()
-                                        .setGroupId(append.getGroupId())
-                                        .setPeerId(append.getPeerId())
-                                        .setServerId(append.getServerId())
-                                        .build());
-        return executor == null ? workers : executor;
-    }
-
     @SuppressWarnings("unchecked") // The cast is safe, because the processor was selected by the
     // request's class.
     private static <T> void handle(RpcProcessor<T> processor, RpcContext context, Message request) {
@@ -139,14 +150,12 @@ final class RequestDispatcher {
     }
 
     void disconnected(NodeId peer) {
-        PeerConnection connection = connections.remove(peer);
-        if (connection != null) {
-            appends.onClosed(peer.value(), connection);
-        }
+        connections.remove(peer);
     }
 
     void close() {
         connections.clear();
+        appendThread.shutdown();
         appends.destroy();
     }
 
