@@ -14,6 +14,7 @@ import org.h2.mvstore.DataUtils;
 import org.h2.mvstore.MVStoreException;
 
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -69,7 +70,8 @@ public final class H2Database implements AutoCloseable {
 
     /**
      * Opens or creates the database in a directory that only the node's user can access. A damaged
-     * file is renamed and replaced by an empty database, so that the node can still start.
+     * file is renamed and replaced by an empty database, so that the node can still start. A new
+     * database appears complete or not at all.
      *
      * @param schema provides the name of the database file and the migrations; pending migrations
      *     are applied
@@ -79,15 +81,21 @@ public final class H2Database implements AutoCloseable {
      *     it
      */
     public static H2Database open(Path directory, Schema schema, long writeDelayMs) {
-        createDirectory(directory);
+        Path file = fileOf(directory, schema);
         try {
+            if (Files.notExists(file) || Files.size(file) == 0) {
+                install(stage(directory, schema), directory, schema);
+            }
             try {
                 return openFile(directory, schema, writeDelayMs);
             } catch (SQLException e) {
                 if (!DatabaseDamage.isCauseOf(e)) {
                     throw e;
                 }
-                Path kept = setAside(fileOf(directory, schema), e);
+                // On a full disk this fails, and the file stays where it is.
+                Path staging = stage(directory, schema);
+                Path kept = setAside(file, e);
+                install(staging, directory, schema);
                 H2Database empty = openFile(directory, schema, writeDelayMs);
                 empty.alarms.raise(
                         empty.file,
@@ -95,6 +103,10 @@ public final class H2Database implements AutoCloseable {
                                 .formatted(kept.getFileName(), e.getMessage()));
                 return empty;
             }
+        } catch (IOException e) {
+            throw Reason.FAILED
+                    .because("FILE_NOT_CREATED", "Cannot create {0}: {1}", file, e)
+                    .causedBy(e);
         } catch (SQLException e) {
             throw Reason.FAILED
                     .because(
@@ -108,6 +120,45 @@ public final class H2Database implements AutoCloseable {
 
     private static Path fileOf(Path directory, Schema schema) {
         return directory.resolve(schema.name() + ".mv.db");
+    }
+
+    /**
+     * Creates an empty database in a temporary directory, which it returns. If H2 created it in
+     * place, a full disk or a kill would leave a file that looks lost or damaged.
+     */
+    private static Path stage(Path directory, Schema schema) throws IOException, SQLException {
+        Path staging =
+                DurableFiles.temporary(
+                        Files.exists(directory) ? directory.resolve(schema.name()) : directory);
+        deleteStaging(staging);
+        Files.createDirectory(
+                staging,
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        openFile(staging, schema, 0).close();
+        DurableFiles.fsync(fileOf(staging, schema));
+        DurableFiles.fsync(staging);
+        return staging;
+    }
+
+    /** Moves a staged database into place. A new directory appears together with its database. */
+    private static void install(Path staging, Path directory, Schema schema) throws IOException {
+        if (Files.exists(directory)) {
+            DurableFiles.move(fileOf(staging, schema), fileOf(directory, schema));
+            deleteStaging(staging);
+        } else {
+            DurableFiles.move(staging, directory);
+        }
+    }
+
+    private static void deleteStaging(Path staging) throws IOException {
+        if (Files.exists(staging)) {
+            try (DirectoryStream<Path> files = Files.newDirectoryStream(staging)) {
+                for (Path file : files) {
+                    Files.delete(file);
+                }
+            }
+            Files.delete(staging);
+        }
     }
 
     private static Path setAside(Path file, SQLException damage) throws SQLException {
@@ -185,22 +236,6 @@ public final class H2Database implements AutoCloseable {
             statement.execute("checkpoint sync");
         } catch (SQLException e) {
             throw failed(e);
-        }
-    }
-
-    private static void createDirectory(Path directory) {
-        try {
-            if (!Files.isDirectory(directory)) {
-                Files.createDirectory(
-                        directory,
-                        PosixFilePermissions.asFileAttribute(
-                                PosixFilePermissions.fromString("rwx------")));
-                DurableFiles.fsync(directory.resolve(".."));
-            }
-        } catch (IOException e) {
-            throw Reason.FAILED
-                    .because("FILE_NOT_CREATED", "Cannot create {0}: {1}", directory, e)
-                    .causedBy(e);
         }
     }
 
