@@ -123,7 +123,7 @@
     <hazelcast.version>5.7.0</hazelcast.version>
     <!-- Avoid 2.5.x: it loses committed rows after a kill -9 (H2DatabaseTest). -->
     <h2.version>2.6.260</h2.version>
-    <!-- The newest complete release with a vaadin-prod-bundle, which spares the build Node.js. -->
+    <!-- Needs a vaadin-prod-bundle, which spares the build Node.js. FrontEnd.java cannot unpack that of 25.3.0. -->
     <vaadin.version>25.2.6</vaadin.version>
     <jetty.version>12.1.16</jetty.version>
     <agrona.version>2.7.2</agrona.version>
