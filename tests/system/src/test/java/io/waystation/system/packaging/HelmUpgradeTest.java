@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 import java.nio.file.Path;
 
-/** Upgrades the chart of the last release under a kubelet and load, and rolls it back. */
+/** Upgrades the chart of 1.1.0 under a kubelet and load, and rolls it back. */
 @Tag("full")
 @Tag("packages")
 final class HelmUpgradeTest {

@@ -45,6 +45,14 @@ final class PackageUpgradeTest {
     @Test
     @Tag("full")
     @Tag("old-releases")
+    void noSendFailsAndNoMessageIsLostFromTheFifthRelease(@TempDir Path directory)
+            throws Exception {
+        upgrade(PreviousPackage.FIFTH, directory);
+    }
+
+    @Test
+    @Tag("full")
+    @Tag("old-releases")
     void noSendFailsAndNoMessageIsLostFromTheFourthRelease(@TempDir Path directory)
             throws Exception {
         upgrade(PreviousPackage.FOURTH, directory);

@@ -20,6 +20,7 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -219,6 +220,24 @@ final class Deployment implements AutoCloseable {
     void awaitWritable() {
         cluster.awaitInSync(TIMEOUT);
         MasterRoutes.await(cluster.nameServers(), this::clientOptions, cluster.plan().groups());
+    }
+
+    /** Waits until all nodes of a console's site serve a protocol, and returns their ports. */
+    List<Integer> awaitProtocolPorts(ConsoleApi api, String protocol) {
+        return eventually()
+                .alias("the ports of " + protocol)
+                .until(
+                        () -> listeningPorts(api, protocol),
+                        ports -> ports.size() == cluster.plan().nodes());
+    }
+
+    private static List<Integer> listeningPorts(ConsoleApi api, String protocol) {
+        return api.get("/protocol-ports")
+                .valueStream()
+                .filter(port -> port.path("protocol").asText().equals(protocol))
+                .filter(port -> port.path("state").asText().equals("LISTENING"))
+                .map(port -> URI.create("tcp://" + port.path("address").asText()).getPort())
+                .toList();
     }
 
     /** Makes a node the master of a group, unless it already is. */

@@ -32,6 +32,13 @@ final class DrainedUpgradeTest {
     @Test
     @Tag("full")
     @Tag("old-releases")
+    void failsNoSendFromTheFifthRelease() throws Exception {
+        upgrade(Released.FIFTH);
+    }
+
+    @Test
+    @Tag("full")
+    @Tag("old-releases")
     void failsNoSendFromTheFourthRelease() throws Exception {
         upgrade(Released.FOURTH);
     }

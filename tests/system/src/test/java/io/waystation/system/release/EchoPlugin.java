@@ -8,10 +8,8 @@ import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.spi.ToolProvider;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -59,24 +57,12 @@ final class EchoPlugin {
 
     /** Asserts that every node serves the protocol. */
     static void verify(Deployment nodes, ConsoleApi api) throws IOException {
-        for (URI address :
-                Deployment.eventually()
-                        .until(
-                                () -> addresses(api),
-                                all -> all.size() == nodes.cluster().plan().nodes())) {
-            try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), address.getPort())) {
+        for (int port : nodes.awaitProtocolPorts(api, "echo")) {
+            try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
                 socket.setSoTimeout((int) Deployment.TIMEOUT.toMillis());
                 socket.getOutputStream().write('e');
                 assertEquals('e', socket.getInputStream().read());
             }
         }
-    }
-
-    private static List<URI> addresses(ConsoleApi api) {
-        return api.get("/protocol-ports").findParents("protocol").stream()
-                .filter(port -> port.path("protocol").asText().equals("echo"))
-                .filter(port -> port.path("state").asText().equals("LISTENING"))
-                .map(port -> URI.create("echo://" + port.path("address").asText()))
-                .toList();
     }
 }

@@ -82,6 +82,13 @@ final class ExitCodes {
                     "retention scheduled Codes",
                     "cluster load-balancer");
 
+    private static final List<String> RUNNING_AT_LEVEL_SIX =
+            List.of(
+                    "topic create PriorityCodes --queues 3 --priority",
+                    "topic delete PriorityCodes --dry-run",
+                    "topic delete Missing --dry-run",
+                    "rate-limit list");
+
     private ExitCodes() {}
 
     static Path golden(Released release) {
@@ -110,6 +117,9 @@ final class ExitCodes {
         }
         if (commands.hasLevelFive()) {
             running.addAll(RUNNING_AT_LEVEL_FIVE);
+        }
+        if (commands.hasLevelSix()) {
+            running.addAll(RUNNING_AT_LEVEL_SIX);
         }
         for (String command : running) {
             lines.add(

@@ -248,6 +248,7 @@ record Fixture(Released release, String name) {
         String primary = name.equals(SITES) ? "b1" : Deployment.FIRST;
         try (ConsoleApi api = new ConsoleApi(nodes.cluster().home(primary))) {
             verifyLevelFive(nodes, api, expected.data());
+            verifyLevelSix(nodes, api);
         }
     }
 
@@ -266,6 +267,16 @@ record Fixture(Released release, String name) {
             new LevelFiveData(nodes).verify(api);
             try (JmsBacklog backlog = new JmsBacklog(nodes)) {
                 backlog.verify(api, data.becomesDue());
+            }
+        }
+    }
+
+    private void verifyLevelSix(Deployment nodes, ConsoleApi api) throws Exception {
+        if (release.hasLevelSix()) {
+            new ProtocolData(nodes).verify(api);
+            new PriorityData(nodes).verify(api);
+            try (PackedBacklog backlog = new PackedBacklog(nodes)) {
+                backlog.verify(api);
             }
         }
     }
@@ -291,6 +302,7 @@ record Fixture(Released release, String name) {
             new LevelFourData(nodes).verify(api);
         }
         verifyLevelFive(nodes, api, expected.data());
+        verifyLevelSix(nodes, api);
         if (release.hasLevelFive()) {
             verifyRestoredAttachments(nodes, api, expected);
         }

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 
@@ -23,7 +22,7 @@ record LevelFiveData(Deployment nodes) {
     void write(ConsoleApi api) throws Exception {
         new DuplicateData(nodes, "").write(api);
         api.put("/optional-plugins/protocol-http", Map.of());
-        awaitHttpPorts(api);
+        nodes.awaitProtocolPorts(api, "http");
     }
 
     void verify(ConsoleApi api) throws Exception {
@@ -34,7 +33,7 @@ record LevelFiveData(Deployment nodes) {
         // With two sites, only the first one has the plugin.
         try (ConsoleApi first = nodes.api()) {
             first.signIn();
-            awaitHttpPorts(first);
+            nodes.awaitProtocolPorts(first, "http");
         }
     }
 
@@ -48,20 +47,5 @@ record LevelFiveData(Deployment nodes) {
         Deployment.eventually()
                 .until(() -> api.get(AUDIT), actual -> Fixture.contains(actual, recorded));
         assertTrue(api.get("/audit/verify").required("intact").asBoolean());
-    }
-
-    private void awaitHttpPorts(ConsoleApi api) {
-        Deployment.eventually()
-                .until(
-                        () -> httpStates(api),
-                        Collections.nCopies(nodes.cluster().plan().nodes(), "LISTENING")::equals);
-    }
-
-    private static List<String> httpStates(ConsoleApi api) {
-        return api.get("/protocol-ports")
-                .valueStream()
-                .filter(port -> port.path("protocol").asText().equals("http"))
-                .map(port -> port.path("state").asText())
-                .toList();
     }
 }

@@ -126,6 +126,11 @@ final class OutputShapes {
                     "/roles/team/webhook");
     private static final List<String> LEVEL_FIVE_COMMANDS =
             List.of("retention limits Capped", "retention removals Purged");
+    private static final List<String> LEVEL_SIX_PATHS =
+            List.of(
+                    "/topics/" + PriorityData.TOPIC,
+                    "/jms/queues/" + PackedBacklog.QUEUE + "/purge");
+    private static final List<String> LEVEL_SIX_COMMANDS = List.of("rate-limit list");
     private static final List<String> OPTIONAL_PLUGIN_PATHS =
             List.of("/migration", "/bridges", "/bridge-brokers");
     private static final String SEND = "send Orders text";
@@ -197,6 +202,10 @@ final class OutputShapes {
         if (fixture.release().hasLevelFive()) {
             addRequests(nodes, select(nodes, LEVEL_FIVE_PATHS, List.of("/cluster/load-balancer")));
             addTables(nodes, LEVEL_FIVE_COMMANDS);
+        }
+        if (fixture.release().hasLevelSix()) {
+            addRequests(nodes, LEVEL_SIX_PATHS);
+            addTables(nodes, LEVEL_SIX_COMMANDS);
         }
         if (fixture.hasOptionalPlugins()) {
             addRequests(nodes, OPTIONAL_PLUGIN_PATHS);

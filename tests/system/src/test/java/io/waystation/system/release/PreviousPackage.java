@@ -8,6 +8,7 @@ import java.nio.file.Path;
  */
 public enum PreviousPackage {
     LATEST(Released.LATEST),
+    FIFTH(Released.FIFTH),
     FOURTH(Released.FOURTH),
     THIRD(Released.THIRD);
 

@@ -108,9 +108,10 @@ final class ReleaseRecorder {
                 quarantineATail(nodes);
             }
             Fixture.Expected expected;
-            // The backlog's consumer must hold its message until the nodes are killed.
-            try (JmsBacklog backlog = new JmsBacklog(nodes)) {
-                expected = populate(fixture, nodes, backlog);
+            // The backlogs' consumers must hold their messages until the nodes are killed.
+            try (JmsBacklog backlog = new JmsBacklog(nodes);
+                    PackedBacklog packed = new PackedBacklog(nodes)) {
+                expected = populate(fixture, nodes, backlog, packed);
                 nodes.cluster().killAll();
             }
             packAndVerify(fixture, nodes, expected);
@@ -149,7 +150,8 @@ final class ReleaseRecorder {
         }
     }
 
-    private static Fixture.Expected populate(Fixture fixture, Deployment nodes, JmsBacklog backlog)
+    private static Fixture.Expected populate(
+            Fixture fixture, Deployment nodes, JmsBacklog backlog, PackedBacklog packed)
             throws Exception {
         try (ConsoleApi api = nodes.api();
                 Waystation client = nodes.connect()) {
@@ -197,6 +199,7 @@ final class ReleaseRecorder {
             }
             new LevelFiveData(nodes).write(api);
             paths.addAll(List.of(LevelFiveData.AUDIT, LevelFiveData.REMOVALS));
+            writeLevelSix(fixture, nodes, api, packed);
             backlog.write(api);
             SampleData data = SampleData.write(client, "", DELAY);
             backlog.schedule(api, data.dueMs());
@@ -225,6 +228,23 @@ final class ReleaseRecorder {
             new BridgeData(nodes).deleteClient(api);
             new MigrationData(nodes).write(api);
         }
+    }
+
+    private static void writeLevelSix(
+            Fixture fixture, Deployment nodes, ConsoleApi api, PackedBacklog packed)
+            throws Exception {
+        ProtocolData.install(api);
+        if (fixture.name().equals(Fixture.SITES)) {
+            // Each site has its own plugins, and the test reads the messages at the mirror.
+            try (ConsoleApi mirror = new ConsoleApi(nodes.cluster().home("b1"))) {
+                mirror.signIn();
+                ProtocolData.install(mirror);
+            }
+        }
+        // The protocols need level 6 at every site, which is also the condition for packs.
+        new ProtocolData(nodes).write(api);
+        packed.write(api);
+        new PriorityData(nodes).write();
     }
 
     /** Takes an encrypted cluster backup, and returns the schedule and the history. */

@@ -13,10 +13,11 @@ enum Released {
     SECOND("fe6c2e70", 2),
     THIRD("88fe64c6", 3),
     FOURTH("1755795e", 4),
-    FIFTH("e2d22c647", 5);
+    FIFTH("e2d22c647", 5),
+    SIXTH("a51662087", 6);
 
     /** The release from which upgrades are tested by default. */
-    static final Released LATEST = FIFTH;
+    static final Released LATEST = SIXTH;
 
     /** The name of {@link #older} as a source of test arguments. */
     static final String OLDER = "io.waystation.system.release.Released#older";
@@ -64,6 +65,14 @@ enum Released {
     /** Returns whether the release supports feature level 5, and thus {@link LevelFiveData}. */
     boolean hasLevelFive() {
         return level >= FeatureLevel.V5.number();
+    }
+
+    /**
+     * Returns whether the release supports feature level 6, and thus {@link PackedBacklog}, {@link
+     * ProtocolData} and {@link PriorityData}.
+     */
+    boolean hasLevelSix() {
+        return level >= FeatureLevel.V6.number();
     }
 
     /** Returns the directory of the fixtures and baselines that the release wrote. */

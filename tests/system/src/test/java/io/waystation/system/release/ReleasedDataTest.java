@@ -69,28 +69,14 @@ final class ReleasedDataTest {
     @Tag("full")
     @Tag("upgrade")
     void announcedReadersAndAPublishedAddress() throws Exception {
-        Fixture fixture = new Fixture(Released.LATEST, Fixture.GROUPS);
-        try (Deployment nodes = deploy(fixture)) {
-            fixture.openAndVerify(nodes);
-        }
+        opensGroups(Released.LATEST);
     }
 
-    /** A window ends after eight hours, so the node runs at the time of the recording. */
     @Test
     @Tag("full")
     @Tag("upgrade")
     void duplicateWindowsKeepTheirKeys() throws Exception {
-        Fixture fixture = new Fixture(Released.LATEST, "single");
-        try (Deployment nodes = deploy(fixture);
-                ConsoleApi api = nodes.api()) {
-            long recordedMs = fixture.unpack(nodes.directory()).data().dueMs();
-            nodes.shiftClocks(Duration.ofMillis(recordedMs - System.currentTimeMillis()));
-            nodes.reopen();
-            nodes.start();
-            nodes.awaitWritable();
-            api.signIn();
-            new DuplicateData(nodes, "").verifyStoredKeys(api);
-        }
+        recognizesStoredKeys(Released.LATEST);
     }
 
     @Test
@@ -186,6 +172,22 @@ final class ReleasedDataTest {
         finishesMigration(release);
     }
 
+    @ParameterizedTest
+    @MethodSource("olderFromLevelFive")
+    @Tag("full")
+    @Tag("old-releases")
+    void brokerGroupsOfAnOlderRelease(Released release) throws Exception {
+        opensGroups(release);
+    }
+
+    @ParameterizedTest
+    @MethodSource("olderFromLevelFive")
+    @Tag("full")
+    @Tag("old-releases")
+    void duplicateWindowsOfAnOlderRelease(Released release) throws Exception {
+        recognizesStoredKeys(release);
+    }
+
     static Stream<Released> olderFromLevelTwo() {
         return Released.older().filter(Released::hasLevelTwo);
     }
@@ -196,6 +198,32 @@ final class ReleasedDataTest {
 
     static Stream<Released> olderFromLevelFour() {
         return Released.older().filter(Released::hasLevelFour);
+    }
+
+    static Stream<Released> olderFromLevelFive() {
+        return Released.older().filter(Released::hasLevelFive);
+    }
+
+    private static void opensGroups(Released release) throws Exception {
+        Fixture fixture = new Fixture(release, Fixture.GROUPS);
+        try (Deployment nodes = deploy(fixture)) {
+            fixture.openAndVerify(nodes);
+        }
+    }
+
+    /** A window ends after eight hours, so the node runs at the time of the recording. */
+    private static void recognizesStoredKeys(Released release) throws Exception {
+        Fixture fixture = new Fixture(release, "single");
+        try (Deployment nodes = deploy(fixture);
+                ConsoleApi api = nodes.api()) {
+            long recordedMs = fixture.unpack(nodes.directory()).data().dueMs();
+            nodes.shiftClocks(Duration.ofMillis(recordedMs - System.currentTimeMillis()));
+            nodes.reopen();
+            nodes.start();
+            nodes.awaitWritable();
+            api.signIn();
+            new DuplicateData(nodes, "").verifyStoredKeys(api);
+        }
     }
 
     private static void finishesMigration(Released release) throws Exception {
