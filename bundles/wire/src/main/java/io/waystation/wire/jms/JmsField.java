@@ -255,6 +255,15 @@ public final class JmsField<T> {
     /** True if a shared subscription belongs to no client id, although the connection has one. */
     public static final JmsField<Boolean> GLOBAL = define(121, "GLOBAL", FieldType.FLAG);
 
+    /**
+     * True if nobody would learn that a send was refused. The sender repeats it after {@link
+     * JmsError#FULL}, so messages that can never fit get {@link JmsError#LIMIT_EXCEEDED}.
+     */
+    public static final JmsField<Boolean> MUST_WAIT = define(122, "MUST_WAIT", FieldType.FLAG);
+
+    /** True if a gateway's send may exceed its destinations' limits, by a bounded amount. */
+    public static final JmsField<Boolean> MAY_EXCEED = define(123, "MAY_EXCEED", FieldType.FLAG);
+
     /** In an envelope, the name of the protocol that can read {@link #ORIGINAL}. */
     public static final JmsField<String> PROTOCOL = define(17, "PROTOCOL", FieldType.TEXT);
 

@@ -65,6 +65,9 @@ public enum JmsOperation {
      * <p>From feature level 6, a send outside a transaction may have {@code STREAM} and {@code
      * TOKEN}. If the stream's last successful send had the same token, it succeeds and stores
      * nothing.
+     *
+     * <p>A gateway may set {@code MUST_WAIT} and {@code MAY_EXCEED}. From feature level 7, several
+     * messages may name the same {@code UPLOAD}, whose body is then stored once.
      */
     SEND(21006, true),
 
@@ -126,6 +129,10 @@ public enum JmsOperation {
      * field {@code ITEMS} has {@code CONSUMER}, {@code DELIVERY_ID}, {@code DELIVERY_COUNT}, {@code
      * MESSAGE} and optionally {@code EXPIRATION}. This expiration overrides the envelope's, because
      * dead letters do not expire. The client acknowledges messages that expire in its buffer.
+     *
+     * <p>From feature level 7, a gateway gets no body that far exceeds its consumer's byte credit.
+     * The envelope then has {@code BODY_LENGTH}, the body is its only chunk, and the item's {@code
+     * BYTES} is the credit that the delivery has used.
      */
     DELIVER(21013, false),
 

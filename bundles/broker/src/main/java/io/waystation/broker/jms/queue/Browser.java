@@ -71,19 +71,29 @@ public final class Browser {
         return store.available().find(queue, cursor);
     }
 
-    /** Returns the response to a {@code READ_CHUNK} request. */
+    /** Answers a {@code READ_CHUNK} request. A body inside its envelope is the only chunk. */
     public JmsFields chunk(@Nullable QueuedMessage message, int index) {
         if (message == null) {
             throw JmsError.MESSAGE_GONE.exception("The message is no longer available");
         }
         List<Long> chunks = store.payloads().chunks(message.payload());
-        if (index < 0 || index >= chunks.size()) {
+        byte[] chunk = null;
+        if (index >= 0 && index < chunks.size()) {
+            chunk = read(chunks.get(index));
+        } else if (index == 0) {
+            chunk = JmsFields.decode(read(message.payload())).find(JmsField.BODY);
+        }
+        if (chunk == null) {
             throw JmsError.INVALID_REQUEST.exception("The message has no chunk " + index);
         }
-        byte[] chunk = store.payloads().read(chunks.get(index));
-        if (chunk == null) {
+        return new JmsFields().with(JmsField.BODY, chunk);
+    }
+
+    private byte[] read(long payload) {
+        byte[] bytes = store.payloads().read(payload);
+        if (bytes == null) {
             throw JmsError.INTERNAL.exception("The message is damaged on the broker's disk");
         }
-        return new JmsFields().with(JmsField.BODY, chunk);
+        return bytes;
     }
 }

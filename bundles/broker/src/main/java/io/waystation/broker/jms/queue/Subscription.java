@@ -21,6 +21,9 @@ import java.util.TreeMap;
  * represents either a JMS queue or one subscription to a topic.
  */
 public final class Subscription {
+    private static final long EXCESS_MESSAGES_MAX = 10_000;
+    private static final long EXCESS_BYTES_MAX = 64 << 20;
+
     /** The argument of {@link #admitOnly} that admits all consumers. */
     public static final long ANY_RANK = 0;
 
@@ -195,6 +198,14 @@ public final class Subscription {
         return hasRoomFor(messages, bytes)
                 || (!whenFull().equals(JmsSetting.REFUSE)
                         && couldHold(reservedMessages + messages, reservedBytes + bytes));
+    }
+
+    /**
+     * Returns whether messages that cannot wait may be added beyond the destination's limits. The
+     * excess is bounded, or a client that closes after each send would void the limits.
+     */
+    public boolean acceptsAsExcess(long messages, long bytes) {
+        return hasRoomFor(messages - EXCESS_MESSAGES_MAX, bytes - EXCESS_BYTES_MAX);
     }
 
     /** Returns whether the committed messages exceed the destination's limits. */

@@ -29,6 +29,10 @@ final class Credit {
         return messages > 0 && bytes > 0;
     }
 
+    long bytes() {
+        return bytes;
+    }
+
     /** Returns whether the client waits to learn that no further message is available. */
     boolean isDraining() {
         return isDraining;

@@ -30,6 +30,9 @@ public final class Dispatcher {
     private static final int CONNECTION_UNSENT_BYTES_MAX = 2 << 20;
     private static final int UNSENT_BYTES_MAX = 16 << 20;
 
+    /** How far the body of a gateway's delivery may exceed the consumer's byte credit. */
+    private static final int OVERSHOOT_BYTES_MAX = 4 << 10;
+
     /** The most consecutive messages that a consumer gets in one turn. */
     private static final int RANGE_MAX = 64;
 
@@ -312,11 +315,32 @@ public final class Dispatcher {
                         .with(JmsField.DELIVERY_COUNT, message.deliveryCount())
                         .with(JmsField.EXPIRATION, message.expiresAtMs())
                         .with(JmsField.MESSAGE, envelope);
+        if (envelope.length - OVERSHOOT_BYTES_MAX > consumer.creditBytes()
+                && consumer.connection.holder != 0
+                && store.catalog().gate().isSiteAtLevel7()) {
+            withholdBody(item);
+        }
+        int pushedBytes = item.get(JmsField.MESSAGE).length;
         pushes.computeIfAbsent(consumer.connection, key -> new ArrayList<>()).add(item);
         consumer.charge(envelope.length);
-        consumer.connection.unsentBytes += envelope.length;
-        unsentBytes += envelope.length;
+        consumer.connection.unsentBytes += pushedBytes;
+        unsentBytes += pushedBytes;
         return envelope.length;
+    }
+
+    /**
+     * Lets a gateway fetch the body when it has the memory. One message to thousands of its
+     * subscribers would otherwise arrive thousands of times at once.
+     */
+    private static void withholdBody(JmsFields item) {
+        byte[] whole = item.get(JmsField.MESSAGE);
+        JmsFields envelope = JmsFields.decode(whole);
+        int bodyBytes = envelope.get(JmsField.BODY, new byte[0]).length;
+        if (bodyBytes > OVERSHOOT_BYTES_MAX) {
+            envelope.with(JmsField.BODY, null).with(JmsField.BODY_LENGTH, bodyBytes);
+            item.with(JmsField.MESSAGE, envelope.encode())
+                    .with(JmsField.BYTES, (long) whole.length);
+        }
     }
 
     private void pushAfterCommit(ClientConnection connection, List<JmsFields> items) {

@@ -17,11 +17,10 @@ import io.waystation.wire.jms.ReplyAliases;
 
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.LongConsumer;
 
 /**
@@ -59,6 +58,22 @@ final class Publisher {
         }
     }
 
+    /**
+     * What a request asks of a full destination.
+     *
+     * @param blockedMs how long the sender has waited for room; the maximum if it cannot wait
+     */
+    private record Terms(long blockedMs, boolean mustWait, boolean mayExceed) {
+        static final Terms NO_WAIT = new Terms(Long.MAX_VALUE, false, false);
+
+        static Terms of(ClientConnection sender, JmsFields request) {
+            return new Terms(
+                    request.get(JmsField.BLOCKED_MS, Long.MAX_VALUE),
+                    request.is(JmsField.MUST_WAIT),
+                    sender.holder != 0 && request.is(JmsField.MAY_EXCEED));
+        }
+    }
+
     Publisher(
             QueueStore store,
             DestinationStorage storage,
@@ -85,12 +100,19 @@ final class Publisher {
         try {
             return routeOrRefuse(sender, caller, request, checkWeight);
         } catch (WireException e) {
-            // The client repeats a blocked send, and the messages of a refused batch one by one.
-            if (e.responseCode() != JmsError.BLOCKED.code() && !request.is(JmsField.BATCH)) {
+            if (!willBeRepeated(request, e)) {
                 request.get(JmsField.MESSAGES, List.<byte[]>of()).forEach(this::countRefusal);
             }
             throw e;
         }
+    }
+
+    /** The client repeats a send that waits, and the messages of a refused batch one by one. */
+    private static boolean willBeRepeated(JmsFields request, WireException refusal) {
+        return request.is(JmsField.BATCH)
+                || refusal.responseCode() == JmsError.BLOCKED.code()
+                || (refusal.responseCode() == JmsError.FULL.code()
+                        && request.is(JmsField.MUST_WAIT));
     }
 
     private void countRefusal(byte[] encoded) {
@@ -105,11 +127,11 @@ final class Publisher {
             ClientConnection sender, Caller caller, JmsFields request, LongConsumer checkWeight) {
         List<byte[]> messages = request.get(JmsField.MESSAGES, List.of());
         List<Plan> plans = new ArrayList<>(messages.size());
-        Set<Long> usedUploads = new HashSet<>();
+        Map<Long, Integer> usesOfUploads = new HashMap<>();
         long weight = 0;
         for (byte[] encoded : messages) {
             JmsFields envelope = decode(encoded);
-            int bytes = encoded.length + uploadedBytes(sender, envelope, usedUploads);
+            int bytes = encoded.length + uploadedBytes(sender, envelope, usesOfUploads);
             caller.require(Permission.PUB, envelope.get(JmsField.DESTINATION));
             Plan plan = plan(envelope, bytes, sender.number, sender.clientId);
             if (plans.isEmpty() || plans.getLast().destination != plan.destination) {
@@ -121,12 +143,15 @@ final class Publisher {
             store.payloads().requireRoom(encoded.length);
             plans.add(plan);
         }
-        checkQuotas(plans, request.get(JmsField.BLOCKED_MS, Long.MAX_VALUE));
+        demandsOf(plans)
+                .forEach((target, demand) -> checkQuota(target, demand, Terms.of(sender, request)));
+        Map<Long, List<Long>> bodies = new HashMap<>();
+        usesOfUploads.forEach(
+                (number, uses) -> bodies.put(number, uploads.takeFor(uses, sender, number)));
         List<RoutedMessage> routed = new ArrayList<>(plans.size());
         for (int i = 0; i < plans.size(); i++) {
             Plan plan = plans.get(i);
-            Long upload = plan.envelope.find(JmsField.UPLOAD);
-            List<Long> chunks = upload == null ? List.of() : uploads.take(sender, upload);
+            List<Long> chunks = bodies.getOrDefault(plan.envelope.find(JmsField.UPLOAD), List.of());
             routed.add(write(plan, messages.get(i), chunks));
             if (!request.is(JmsField.NEVER_REPEAT) && !plan.envelope.is(JmsField.NEVER_REPEAT)) {
                 keys.note(routed.getLast(), plan.destination, plan.envelope, sender);
@@ -184,7 +209,8 @@ final class Publisher {
                         encoded.length + envelope.get(JmsField.BODY_LENGTH, 0),
                         Destination.NO_OWNER,
                         "");
-        checkQuotas(List.of(plan), Long.MAX_VALUE);
+        demandsOf(List.of(plan))
+                .forEach((target, demand) -> checkQuota(target, demand, Terms.NO_WAIT));
         fanOut.commit(List.of(write(plan, encoded, chunks)));
     }
 
@@ -210,18 +236,18 @@ final class Publisher {
         return envelope;
     }
 
-    private static int uploadedBytes(ClientConnection sender, JmsFields envelope, Set<Long> used) {
+    private static int uploadedBytes(
+            ClientConnection sender, JmsFields envelope, Map<Long, Integer> uses) {
         if (!envelope.has(JmsField.UPLOAD) && !envelope.has(JmsField.BODY_LENGTH)) {
             return 0;
         }
         long number = envelope.get(JmsField.UPLOAD);
         Uploads.Upload upload = sender.uploads.get(number);
-        if (upload == null
-                || upload.bytes != envelope.get(JmsField.BODY_LENGTH)
-                || !used.add(number)) {
+        if (upload == null || upload.bytes != envelope.get(JmsField.BODY_LENGTH)) {
             throw JmsError.ILLEGAL_STATE.exception(
                     "The body of a large message is incomplete; send the message again");
         }
+        uses.merge(number, 1, Integer::sum);
         return upload.bytes;
     }
 
@@ -240,40 +266,41 @@ final class Publisher {
         return new Plan(envelope, bytes, destination, targets);
     }
 
-    /**
-     * Checks that all targets have room.
-     *
-     * @param blockedMs how long the sender has waited for room; the maximum if it cannot wait
-     */
-    private void checkQuotas(List<Plan> plans, long blockedMs) {
+    private static Map<Subscription, Demand> demandsOf(List<Plan> plans) {
         Map<Subscription, Demand> demands = new LinkedHashMap<>();
         for (Plan plan : plans) {
             for (Subscription target : plan.targets) {
                 demands.merge(target, new Demand(1, plan.bytes), Demand::plus);
             }
         }
-        demands.forEach((target, demand) -> checkQuota(target, demand, blockedMs));
+        return demands;
     }
 
-    private void checkQuota(Subscription target, Demand demand, long blockedMs) {
+    private void checkQuota(Subscription target, Demand demand, Terms terms) {
         storage.requireRoom(target, demand.bytes);
         target.destination().quota().requireRoom(demand.bytes);
-        if (!target.accepts(demand.messages, demand.bytes)) {
-            // The reservations of a transaction that has ended are about to be released.
-            long timeoutMs =
-                    target.awaitsCopies()
-                            ? Long.MAX_VALUE
-                            : target.destination().settings().blockTimeoutMs();
-            boolean mayWait =
-                    blockedMs < timeoutMs && target.couldHold(demand.messages, demand.bytes);
-            JmsError error = mayWait ? JmsError.BLOCKED : JmsError.FULL;
-            throw error.exception(
-                    "The %s is full (%d messages, %d bytes); consume messages or raise its quota"
-                            .formatted(
-                                    target.destination().address(),
-                                    target.counters().depth(),
-                                    target.counters().bytes()));
+        if (target.accepts(demand.messages, demand.bytes)
+                || (terms.mayExceed && target.acceptsAsExcess(demand.messages, demand.bytes))) {
+            return;
         }
+        boolean couldFit = target.couldHold(demand.messages, demand.bytes);
+        if (!couldFit && terms.mustWait) {
+            throw JmsError.LIMIT_EXCEEDED.exception(
+                    "A send of %d bytes exceeds the quota of the %s even when that is empty"
+                            .formatted(demand.bytes, target.destination().address()));
+        }
+        // The reservations of a transaction that has ended are about to be released.
+        long timeoutMs =
+                target.awaitsCopies()
+                        ? Long.MAX_VALUE
+                        : target.destination().settings().blockTimeoutMs();
+        JmsError error = couldFit && terms.blockedMs < timeoutMs ? JmsError.BLOCKED : JmsError.FULL;
+        throw error.exception(
+                "The %s is full (%d messages, %d bytes); consume messages or raise its quota"
+                        .formatted(
+                                target.destination().address(),
+                                target.counters().depth(),
+                                target.counters().bytes()));
     }
 
     private RoutedMessage write(Plan plan, byte[] encoded, List<Long> chunks) {

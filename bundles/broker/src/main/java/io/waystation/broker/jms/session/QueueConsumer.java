@@ -97,6 +97,10 @@ final class QueueConsumer implements Backoff.Receiver {
         return credit.isDraining();
     }
 
+    long creditBytes() {
+        return credit.bytes();
+    }
+
     void charge(int bytes) {
         credit.charge(bytes);
         if (set != null) {

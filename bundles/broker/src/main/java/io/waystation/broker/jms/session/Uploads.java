@@ -102,6 +102,15 @@ final class Uploads {
         return upload.chunks;
     }
 
+    /** Like {@link #take}, for a body that a number of messages share. */
+    List<Long> takeFor(int messages, ClientConnection connection, long number) {
+        List<Long> chunks = take(connection, number);
+        if (messages > 1) {
+            chunks.forEach(chunk -> payloads.retain(chunk, messages - 1));
+        }
+        return chunks;
+    }
+
     void discard(ClientConnection connection, long number) {
         take(connection, number).forEach(payloads::release);
     }

@@ -35,6 +35,11 @@ public final class FeatureGate {
         return log.isEverySiteAtLevel5();
     }
 
+    /** Returns whether all gateways and masters of this site have feature level 7. */
+    public boolean isSiteAtLevel7() {
+        return features.isEnabled(FeatureLevel.V7);
+    }
+
     /**
      * Refuses a request with {@link JmsError#UNSUPPORTED} unless the gate is open.
      *

@@ -59,8 +59,8 @@ public final class Payloads {
             return new RowWriter().number(id).number(length).number(references).numbers(chunks);
         }
 
-        Stored released() {
-            return new Stored(position, id, length, references - 1, chunks);
+        Stored plusReferences(int delta) {
+            return new Stored(position, id, length, references + delta, chunks);
         }
     }
 
@@ -142,6 +142,17 @@ public final class Payloads {
         return find(id).chunks;
     }
 
+    /** Adds references to a payload. */
+    public void retain(long id, int references) {
+        replace(find(id).plusReferences(references));
+    }
+
+    private void replace(Stored stored) {
+        if (!lists.replace(stored.id, stored)) {
+            rows.put(Table.PAYLOAD.key(stored.position), stored.toRow());
+        }
+    }
+
     /**
      * Releases one reference to a payload. Once the last reference is released, retention may
      * delete the payload.
@@ -149,9 +160,7 @@ public final class Payloads {
     public void release(long id) {
         Stored stored = find(id);
         if (stored.references > 1) {
-            if (!lists.replace(id, stored.released())) {
-                rows.put(Table.PAYLOAD.key(stored.position), stored.released().toRow());
-            }
+            replace(stored.plusReferences(-1));
             return;
         }
         if (!lists.remove(id)) {

@@ -21,11 +21,9 @@ import io.waystation.wire.jms.JmsProtocol;
 import io.waystation.wire.net.RemotingChannel;
 
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicLong;
 
 /** Decodes JMS requests and hands them to the {@link JmsService}. Runs on I/O threads. */
 public final class JmsProcessor {
-    private static final long UNANSWERED_BYTES_MAX = 64 << 20;
     private static final int REQUEST_OVERHEAD_BYTES = 512;
 
     private final JmsService service;
@@ -33,7 +31,6 @@ public final class JmsProcessor {
     private final ClientAccess access;
     private final RateLimits limits;
     private final String zone;
-    private final AtomicLong unansweredBytes = new AtomicLong();
 
     /** Creates the processor of a replica in the given zone. */
     public JmsProcessor(
@@ -55,10 +52,7 @@ public final class JmsProcessor {
             String declared = request.optionalText(RouteRequestHeader.ZONE_NAME);
             link.setRemote(declared != null && !ClientZones.canonical(declared).equals(zone));
         }
-        String refusal =
-                unansweredBytes.get() > UNANSWERED_BYTES_MAX
-                        ? "Too many JMS requests are waiting for the log"
-                        : home.refusal();
+        String refusal = home.refusal();
         if (refusal != null) {
             channel.respond(request.response(JmsError.RECONNECT.code(), refusal));
             link.close();
@@ -73,14 +67,14 @@ public final class JmsProcessor {
         Map<RateLimiter, Integer> limited =
                 link.pacer().received(channel.certificateUser(), request, decoded.fields());
         int bytes = request.bodyLength() + REQUEST_OVERHEAD_BYTES;
-        count(link, bytes);
+        link.addUnanswered(bytes);
         service.submit(
                 decoded,
                 bytes,
                 new JmsService.Response() {
                     @Override
                     public void succeeded(JmsFields result) {
-                        count(link, -bytes);
+                        link.addUnanswered(-bytes);
                         if (operation == JmsOperation.DISCONNECT) {
                             // The client fails all requests that are unanswered after this one.
                             link.pacer().flush();
@@ -94,7 +88,7 @@ public final class JmsProcessor {
 
                     @Override
                     public void failed(WireException error) {
-                        count(link, -bytes);
+                        link.addUnanswered(-bytes);
                         channel.respond(error.response(request));
                     }
                 });
@@ -110,11 +104,6 @@ public final class JmsProcessor {
         } else {
             link.pacer().respond(limited, () -> channel.respond(response));
         }
-    }
-
-    private void count(JmsChannel link, long bytes) {
-        unansweredBytes.addAndGet(bytes);
-        link.addUnanswered(bytes);
     }
 
     /** Returns the sender, whose signature or certificate the {@code AccessGate} has verified. */
