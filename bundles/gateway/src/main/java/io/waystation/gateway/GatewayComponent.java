@@ -1,5 +1,6 @@
 package io.waystation.gateway;
 
+import io.waystation.gateway.memory.QueueMemory;
 import io.waystation.gateway.port.Isolation;
 import io.waystation.gateway.port.PortChoice;
 import io.waystation.gateway.port.PortSetup;
@@ -130,6 +131,7 @@ public final class GatewayComponent {
                                 node,
                                 tls,
                                 MemoryBudget.ofProcess(),
+                                new QueueMemory(MemoryBudget.ofProcess()),
                                 threads.next(),
                                 choice,
                                 protocols,

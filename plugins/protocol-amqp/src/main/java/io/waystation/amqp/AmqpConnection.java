@@ -31,6 +31,9 @@ final class AmqpConnection implements ConnectionListener, QueueListener, Sasl.Lo
     /** How long a drained client may still get the outcomes of its sends. */
     private static final long DRAIN_MS = 1_000;
 
+    /** Clients are asked for a frame in this time, and given up after twice as long. */
+    private static final long IDLE_MS = 25_000;
+
     private final ClientConnection connection;
     private final Transport transport;
     private @Nullable QueueConnection queues;
@@ -99,7 +102,8 @@ final class AmqpConnection implements ConnectionListener, QueueListener, Sasl.Lo
                         "Waystation",
                         Symbols.TOPIC_PREFIX,
                         Addresses.prefixOf(Kind.TOPIC)));
-        amqp.open();
+        amqp.setIdleTimeout(IDLE_MS).open();
+        transport.frames.reader.expectHeartbeats(2 * IDLE_MS);
         if (amqp.getRemoteIdleTimeout() > 0) {
             transport.keepAlive(amqp.getRemoteIdleTimeout());
         }
@@ -120,8 +124,11 @@ final class AmqpConnection implements ConnectionListener, QueueListener, Sasl.Lo
     private void close(Connection amqp) {
         opened().endAll(amqp.getRemoteCondition() == null);
         transport.frames.stop();
-        Objects.requireNonNull(queues)
-                .close()
+        QueueConnection ending = Objects.requireNonNull(queues);
+        // Presettled messages are acknowledged when they have been written.
+        ending.finishSends()
+                .thenCompose(_ -> transport.written())
+                .thenCompose(_ -> ending.close())
                 .whenComplete((_, _) ->
                         transport.guard(() -> {
                             amqp.close();

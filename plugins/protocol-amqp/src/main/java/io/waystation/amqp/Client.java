@@ -16,10 +16,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** What the links of an open connection share. */
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -30,6 +33,15 @@ final class Client {
     final QueueConnection queues;
     final Transport transport;
     final Transactions transactions;
+
+    /** Makes calls follow the earlier sends, except those that are blocked. */
+    final QueueSender order;
+
+    /** The bytes of all links' incomplete messages. */
+    long partialBytes;
+
+    /** The links that have unconfirmed sends, and so share the connection's window. */
+    int sendingLinks;
 
     private final Connection amqp;
 
@@ -54,7 +66,8 @@ final class Client {
         this.queues = queues;
         this.transport = transport;
         this.amqp = amqp;
-        transactions = new Transactions(queues);
+        order = queues.sender(0);
+        transactions = new Transactions(this);
     }
 
     /** Returns whether the client wants its container id for itself alone, as JMS clients do. */
@@ -79,16 +92,32 @@ final class Client {
     }
 
     /** Stores a message outside transactions. */
-    CompletionStage<Void> send(QueueMessage message) {
+    CompletionStage<Void> send(QueueMessage message, BooleanSupplier mustWait) {
         Line line = lines.computeIfAbsent(message.destination(), _ -> new Line(queues.sender(0)));
         line.unconfirmed++;
         return line.sender
-                .send(List.of(message), null)
+                .sendOrWait(List.of(message), mustWait)
                 .whenComplete((_, _) -> {
                     if (--line.unconfirmed == 0) {
                         lines.remove(message.destination());
                     }
                 });
+    }
+
+    /** Makes a call after the earlier sends, and for some destinations also the blocked ones. */
+    CompletionStage<Void> afterSendsTo(
+            Set<QueueAddress> targets, Supplier<CompletionStage<Void>> call) {
+        CompletionStage<Void> earlier = DONE;
+        QueueSender last = order;
+        for (QueueAddress target : targets) {
+            Line line = lines.get(target);
+            if (line != null) {
+                earlier = earlier.thenCombine(last.call(null, 0, () -> DONE), (_, _) -> null);
+                last = line.sender;
+            }
+        }
+        CompletionStage<Void> others = earlier;
+        return last.call(null, 0, () -> others.thenCompose(_ -> call.get()));
     }
 
     /** Continues after a stage, unless the connection has ended by then. */
@@ -107,6 +136,6 @@ final class Client {
     /** Like {@link #after}, and holds the client's later frames back until then. */
     <T> void answer(
             CompletionStage<T> stage, Consumer<T> onSuccess, Consumer<ErrorCondition> onFailure) {
-        transport.frames.holdUntil(after(stage, onSuccess, onFailure));
+        transport.frames.reader.pauseUntil(after(stage, onSuccess, onFailure));
     }
 }

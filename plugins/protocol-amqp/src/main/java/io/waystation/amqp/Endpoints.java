@@ -63,7 +63,7 @@ final class Endpoints {
         linksOf(link.getSession()).put(link, handler);
         link.closeHandler(client.transport.guarded(_ -> detach(link, handler)));
         client.answer(
-                Client.DONE.thenCompose(_ -> handler.attach()),
+                client.order.call(null, 0, handler::attach),
                 _ -> {
                     link.open();
                     handler.start();

@@ -1,51 +1,44 @@
 package io.waystation.amqp;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.handler.codec.ByteToMessageDecoder;
 import io.waystation.amqp.codec.Descriptor;
 import io.waystation.amqp.codec.Value;
 import io.waystation.spi.protocol.ClientConnection;
+import io.waystation.spi.protocol.FrameReader;
 import io.waystation.spi.protocol.queue.QueueException;
 import io.waystation.spi.protocol.queue.QueueException.Reason;
 
-import org.apache.qpid.protonj2.types.transport.AmqpError;
 import org.apache.qpid.protonj2.types.transport.ConnectionError;
 import org.apache.qpid.protonj2.types.transport.ErrorCondition;
+import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
-import java.util.concurrent.CompletionStage;
 
 /**
  * Splits a client's bytes into frames, and checks each before the library sees it. Frames wait
  * while the broker answers one that opens or closes something, so the others never find a half-open
  * link.
  */
-@SuppressWarnings("FutureReturnValueIgnored")
-final class Frames extends ChannelInboundHandlerAdapter {
+final class Frames {
     /** The library's default. */
     static final int BYTES_MAX = 65_535;
 
     static final int HEADER_BYTES = 8;
 
     private static final int PERFORMATIVE_BYTES_MAX = 16 << 10;
-    private static final int WAITING_BYTES_MAX = 1 << 20;
     private static final int UNSETTLED_FIELD = 7;
     private static final int AMQP = 0x414d5150;
 
-    private final ClientConnection connection;
-    private final Channel channel;
+    final FrameReader reader;
+
     private final Listener listener;
-    private ByteBuf buffered = Unpooled.EMPTY_BUFFER;
-    private int chargedBytes;
+    private @Nullable Message complete;
     private int frameBytes;
-    private int holds;
     private boolean hasHeader;
-    private boolean isPaused;
     private boolean isStopped;
+
+    /** A message whose last frame has arrived. */
+    private record Message(int bytes, Runnable handler) {}
 
     interface Listener {
         /** Receives the first eight bytes, whatever they are. */
@@ -57,10 +50,9 @@ final class Frames extends ChannelInboundHandlerAdapter {
         void onFailure(ErrorCondition error);
     }
 
-    Frames(ClientConnection connection, Channel channel, Listener listener) {
-        this.connection = connection;
-        this.channel = channel;
+    Frames(ClientConnection connection, Listener listener) {
         this.listener = listener;
+        reader = connection.readFrames(ByteBuf.class, this::split);
     }
 
     /** Returns the size of the frame that is being handled. */
@@ -68,15 +60,9 @@ final class Frames extends ChannelInboundHandlerAdapter {
         return frameBytes;
     }
 
-    /** Handles no further frame until a stage has completed. */
-    void holdUntil(CompletionStage<?> stage) {
-        holds++;
-        stage.whenCompleteAsync(
-                (_, _) -> {
-                    holds--;
-                    split();
-                },
-                channel.eventLoop());
+    /** Handles a message of several frames before the next frame, once there is memory for it. */
+    void whenRoom(int bytes, Runnable handler) {
+        complete = new Message(bytes, handler);
     }
 
     /** Discards all further bytes. */
@@ -84,46 +70,43 @@ final class Frames extends ChannelInboundHandlerAdapter {
         isStopped = true;
     }
 
-    @Override
-    public void channelRead(ChannelHandlerContext context, Object bytes) {
-        buffered =
-                ByteToMessageDecoder.MERGE_CUMULATOR.cumulate(
-                        context.alloc(), buffered, (ByteBuf) bytes);
-        split();
-    }
-
-    @Override
-    public void handlerRemoved(ChannelHandlerContext context) {
-        isStopped = true;
-        discard();
-    }
-
-    private void split() {
+    private void split(ByteBuf buffered) {
         try {
-            for (int length = nextLength(); length > 0; length = nextLength()) {
-                byte[] frame = new byte[length];
-                buffered.readBytes(frame);
-                handle(frame);
-            }
+            while (!isStopped && (complete == null ? handleNext(buffered) : handle(complete))) {}
         } catch (QueueException e) {
             listener.onFailure(
                     e.reason() == Reason.UNSUPPORTED
                             ? Errors.of(e)
                             : new ErrorCondition(ConnectionError.FRAMING_ERROR, e.getMessage()));
         }
-        if (isStopped || !buffered.isReadable()) {
-            discard();
-        } else {
-            buffered.discardSomeReadBytes();
-        }
-        if (!isStopped) {
-            account();
+        if (isStopped) {
+            buffered.skipBytes(buffered.readableBytes());
         }
     }
 
-    /** Returns the length of the next frame, or 0 if it must wait. */
-    private int nextLength() {
-        if (isStopped || holds > 0 || buffered.readableBytes() < HEADER_BYTES) {
+    private boolean handle(Message message) {
+        if (!reader.mayDecode(message.bytes)) {
+            return false;
+        }
+        complete = null;
+        message.handler.run();
+        return true;
+    }
+
+    private boolean handleNext(ByteBuf buffered) {
+        int length = nextLength(buffered);
+        if (length == 0 || !reader.mayDecode(length)) {
+            return false;
+        }
+        byte[] frame = new byte[length];
+        buffered.readBytes(frame);
+        handle(frame);
+        return true;
+    }
+
+    /** Returns the length of the next frame, or 0 if it is incomplete. */
+    private int nextLength(ByteBuf buffered) {
+        if (buffered.readableBytes() < HEADER_BYTES) {
             return 0;
         }
         int length = buffered.getInt(buffered.readerIndex());
@@ -169,26 +152,5 @@ final class Frames extends ChannelInboundHandlerAdapter {
                         > 0) {
             throw Errors.unsupported("Link resumption");
         }
-    }
-
-    private void account() {
-        int waiting = buffered.readableBytes();
-        if (waiting != chargedBytes && !connection.reserveRequestBytes(waiting - chargedBytes)) {
-            listener.onFailure(
-                    new ErrorCondition(
-                            AmqpError.RESOURCE_LIMIT_EXCEEDED,
-                            "The node has no memory for further frames now"));
-            return;
-        }
-        chargedBytes = waiting;
-        if (isPaused || waiting > WAITING_BYTES_MAX) {
-            isPaused = waiting > WAITING_BYTES_MAX;
-            channel.config().setAutoRead(!isPaused);
-        }
-    }
-
-    private void discard() {
-        buffered.release();
-        buffered = Unpooled.EMPTY_BUFFER;
     }
 }

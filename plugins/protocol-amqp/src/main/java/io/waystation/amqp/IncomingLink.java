@@ -31,6 +31,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /**
  * A link on which the client sends: to a destination, the anonymous relay or the transaction
@@ -38,11 +40,16 @@ import java.util.concurrent.CompletionStage;
  */
 @SuppressWarnings("FutureReturnValueIgnored")
 final class IncomingLink implements LinkHandler {
-    private static final int CREDIT = 1_000;
-    private static final int CREDIT_STEP = CREDIT / 4;
     private static final int MESSAGE_BYTES_MAX = QueueMessage.BODY_BYTES_MAX + (256 << 10);
 
+    /** A client may interleave the transfers of its links. */
+    private static final int CONNECTION_PARTIAL_BYTES_MAX = 128 << 20;
+
+    /** How long a refusal waits for a sign that the client does not await it. */
+    private static final long REFUSAL_DELAY_NS = TimeUnit.MILLISECONDS.toNanos(250);
+
     private final Client client;
+    private final SendCredit credit;
     private final Receiver link;
     private final boolean isCoordinator;
 
@@ -54,12 +61,11 @@ final class IncomingLink implements LinkHandler {
     private @Nullable QueueAddress target;
     private boolean isDynamic;
     private boolean hasEnded;
-    private int credit;
-    private int completed;
 
     IncomingLink(Client client, Receiver link) {
         this.client = client;
         this.link = link;
+        credit = new SendCredit(client);
         isCoordinator = link.getRemoteTarget() instanceof Coordinator;
         link.setSource(link.getRemoteSource());
         link.setSenderSettleMode(link.getRemoteSenderSettleMode());
@@ -97,8 +103,7 @@ final class IncomingLink implements LinkHandler {
 
     @Override
     public void start() {
-        credit = CREDIT;
-        link.addCredit(CREDIT);
+        grant();
     }
 
     @Override
@@ -115,7 +120,7 @@ final class IncomingLink implements LinkHandler {
     }
 
     private void onTransfer(IncomingDelivery delivery) {
-        if (credit == 0) {
+        if (credit.isExhausted()) {
             client.transport.onFailure(
                     new ErrorCondition(
                             LinkError.TRANSFER_LIMIT_EXCEEDED,
@@ -124,36 +129,45 @@ final class IncomingLink implements LinkHandler {
         }
         ProtonBuffer payload = delivery.isAborted() ? null : delivery.readAll();
         if (payload != null) {
-            addPart(ProtonBufferUtils.toByteArray(payload), delivery.isPartial());
+            addPart(ProtonBufferUtils.toByteArray(payload));
         }
         if (delivery.isAborted()) {
-            credit--;
+            credit.onArrived(0);
             dropParts();
             finish(delivery, null);
-        } else if (!delivery.isPartial()) {
-            credit--;
+        } else if (!delivery.isPartial() && parts.size() <= 1) {
             accept(delivery);
+        } else if (!delivery.isPartial()) {
+            client.transport.frames.whenRoom(
+                    partBytes, () -> client.transport.guard(() -> accept(delivery)));
         }
     }
 
-    private void addPart(byte[] part, boolean isFollowed) {
+    private void addPart(byte[] part) {
         if (partFailure != null) {
             return;
         } else if (partBytes + part.length > MESSAGE_BYTES_MAX) {
-            dropParts();
-            partFailure =
-                    new QueueException(
-                            Reason.LIMIT_EXCEEDED,
-                            "The message exceeds " + MESSAGE_BYTES_MAX + " bytes");
-        } else if (isFollowed && !client.connection.reserveRequestBytes(part.length)) {
-            dropParts();
-            partFailure =
-                    new QueueException(
-                            Reason.FULL, "The node has no memory for a large message now");
+            refuseParts("The message exceeds " + MESSAGE_BYTES_MAX + " bytes");
+        } else if (client.partialBytes + part.length > CONNECTION_PARTIAL_BYTES_MAX) {
+            refuseParts(
+                    "The connection's incomplete messages exceed "
+                            + CONNECTION_PARTIAL_BYTES_MAX
+                            + " bytes");
         } else {
             parts.add(part);
-            partBytes += isFollowed ? part.length : 0;
+            addPartBytes(part.length);
         }
+    }
+
+    private void refuseParts(String reason) {
+        dropParts();
+        partFailure = new QueueException(Reason.LIMIT_EXCEEDED, reason);
+    }
+
+    private void addPartBytes(int delta) {
+        partBytes += delta;
+        client.partialBytes += delta;
+        client.transport.frames.reader.addPartialBytes(delta);
     }
 
     private byte[] takeMessage() {
@@ -173,11 +187,8 @@ final class IncomingLink implements LinkHandler {
     }
 
     private void dropParts() {
-        if (partBytes > 0) {
-            client.connection.reserveRequestBytes(-partBytes);
-        }
+        addPartBytes(-partBytes);
         parts.clear();
-        partBytes = 0;
         partFailure = null;
     }
 
@@ -186,6 +197,8 @@ final class IncomingLink implements LinkHandler {
                 delivery.getRemoteState() instanceof TransactionalState state
                         ? state.getTxnId()
                         : null;
+        credit.onArrived(partBytes);
+        grant();
         CompletionStage<DeliveryState> outcome;
         try {
             byte[] message = takeMessage();
@@ -195,9 +208,13 @@ final class IncomingLink implements LinkHandler {
             outcome =
                     isCoordinator
                             ? client.transactions.execute(this, MessageDecoder.valueOf(message))
-                            : store(message, transaction).thenApply(_ -> Accepted.getInstance());
+                            : store(delivery, message, transaction)
+                                    .thenApply(_ -> Accepted.getInstance());
         } catch (QueueException e) {
             client.transactions.fail(transaction, e);
+            if (transaction == null && !isCoordinator && isUnheard(delivery)) {
+                client.queues.reportDropped(e);
+            }
             outcome = CompletableFuture.failedStage(e);
         }
         client.after(
@@ -206,11 +223,33 @@ final class IncomingLink implements LinkHandler {
                 error -> refuse(delivery, transaction, error));
     }
 
-    private CompletionStage<Void> store(byte[] encoded, @Nullable Binary transaction) {
+    private CompletionStage<Void> store(
+            IncomingDelivery delivery, byte[] encoded, @Nullable Binary transaction) {
         QueueMessage message = MessageDecoder.decode(encoded, target, System.currentTimeMillis());
-        return transaction == null
-                ? client.send(message)
-                : client.transactions.get(transaction).send(message);
+        if (transaction != null) {
+            return client.transactions.get(transaction).send(message);
+        }
+        // JMS clients do not wait for the outcome of a non-persistent send.
+        boolean isPersistent = message.isPersistent();
+        BooleanSupplier isUnheard = () -> !isPersistent || isUnheard(delivery);
+        long arrivedNs = System.nanoTime();
+        return client.send(
+                        message,
+                        () ->
+                                isUnheard.getAsBoolean()
+                                        || System.nanoTime() - arrivedNs < REFUSAL_DELAY_NS)
+                .whenComplete((_, thrown) -> {
+                    if (thrown != null
+                            && thrown.getCause() instanceof QueueException refusal
+                            && isUnheard.getAsBoolean()) {
+                        client.queues.reportDropped(refusal);
+                    }
+                });
+    }
+
+    /** AMQP does not say whether the application waits for an outcome, so its behaviour must. */
+    private boolean isUnheard(IncomingDelivery delivery) {
+        return delivery.isRemotelySettled() || credit.isPipelining() || hasEnded;
     }
 
     private static DeliveryState within(@Nullable Binary transaction, DeliveryState state) {
@@ -224,21 +263,27 @@ final class IncomingLink implements LinkHandler {
             IncomingDelivery delivery, @Nullable Binary transaction, ErrorCondition error) {
         if (!delivery.isRemotelySettled() || transaction != null) {
             finish(delivery, within(transaction, new Rejected(error)));
-        } else if (!hasEnded) {
+            return;
+        }
+        credit.onCompleted();
+        if (!hasEnded) {
             end(End.FAILED);
             link.setCondition(error).close();
         }
     }
 
     private void finish(IncomingDelivery delivery, @Nullable DeliveryState state) {
-        if (hasEnded) {
-            return;
+        credit.onCompleted();
+        if (!hasEnded) {
+            delivery.disposition(state, true);
+            grant();
         }
-        delivery.disposition(state, true);
-        if (++completed == CREDIT_STEP) {
-            completed = 0;
-            credit += CREDIT_STEP;
-            link.addCredit(CREDIT_STEP);
+    }
+
+    private void grant() {
+        int more = hasEnded ? 0 : credit.takeGrant();
+        if (more > 0) {
+            link.addCredit(more);
         }
     }
 }

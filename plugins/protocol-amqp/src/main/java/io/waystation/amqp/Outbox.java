@@ -196,7 +196,8 @@ final class Outbox {
 
     private void drain() {
         isDraining = true;
-        consumer.drain()
+        client.order
+                .call(null, 0, consumer::drain)
                 .thenRun(() ->
                         client.transport.guard(() -> {
                             isExhausted = lent > 0 && !isRevoking;

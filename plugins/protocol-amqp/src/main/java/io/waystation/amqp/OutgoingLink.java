@@ -78,6 +78,9 @@ final class OutgoingLink implements LinkHandler, QueueConsumer.Listener, Outbox.
 
     @Override
     public void start() {
+        if (isPresettled && !opened().source.isBrowser()) {
+            client.transport.frames.reader.limitSendBuffer();
+        }
         link.creditStateUpdateHandler(client.transport.guarded(_ -> opened().outbox.onFlow()));
         link.deliveryStateUpdatedHandler(client.transport.guarded(this::onDisposition));
     }
@@ -105,14 +108,19 @@ final class OutgoingLink implements LinkHandler, QueueConsumer.Listener, Outbox.
     public void onWritten(QueueDelivery delivery) {
         lastWrittenId = delivery.id();
         if (isPresettled) {
-            onReturned(delivery, Settlement.ACCEPTED);
+            long id = delivery.id();
+            client.transport.written().thenRun(() -> apply(Settlement.ACCEPTED, id));
         }
     }
 
     @Override
     public void onReturned(QueueDelivery delivery, Settlement settlement) {
+        apply(settlement, delivery.id());
+    }
+
+    private void apply(Settlement settlement, long id) {
         if (!opened().source.isBrowser()) {
-            client.after(settlement.apply(client.queues, delivery.id()), _ -> {}, this::fail);
+            client.after(settlement.apply(client.queues, id), _ -> {}, this::fail);
         } else if (settlement.outcome() == Outcome.REJECTED) {
             fail(new ErrorCondition(AmqpError.NOT_ALLOWED, settlement.reason()));
         }
@@ -143,8 +151,9 @@ final class OutgoingLink implements LinkHandler, QueueConsumer.Listener, Outbox.
             client.transactions.get(within.getTxnId()).settle(sent.id, settlement);
             transfer.disposition(state, true);
         } else {
+            Settlement outcome = settlement;
             client.after(
-                    settlement.apply(client.queues, sent.id),
+                    client.order.acknowledge(null, () -> outcome.apply(client.queues, sent.id)),
                     _ -> confirm(transfer, state),
                     this::fail);
         }

@@ -1,7 +1,7 @@
 package io.waystation.amqp;
 
 import io.waystation.amqp.codec.Value;
-import io.waystation.spi.protocol.queue.QueueConnection;
+import io.waystation.spi.protocol.queue.QueueAddress;
 import io.waystation.spi.protocol.queue.QueueConnection.Outcome;
 import io.waystation.spi.protocol.queue.QueueException;
 import io.waystation.spi.protocol.queue.QueueException.Reason;
@@ -16,9 +16,11 @@ import org.jspecify.annotations.Nullable;
 
 import java.security.SecureRandom;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -29,13 +31,14 @@ final class Transactions {
     private static final int ID_BYTES = 16;
     private static final SecureRandom RANDOM = new SecureRandom();
 
-    private final QueueConnection queues;
+    private final Client client;
     private final Map<Binary, Work> open = new HashMap<>();
 
     /** One transaction. */
     final class Work {
         private final LinkHandler coordinator;
-        private final QueueTransaction transaction = queues.begin();
+        private final QueueTransaction transaction = client.queues.begin();
+        private final Set<QueueAddress> targets = new HashSet<>();
 
         /** The outcomes other than acceptance, which take effect after the commit. */
         private final Map<Long, Settlement> deferred = new LinkedHashMap<>();
@@ -45,6 +48,7 @@ final class Transactions {
         }
 
         CompletionStage<Void> send(QueueMessage message) {
+            targets.add(message.destination());
             return transaction.send(List.of(message));
         }
 
@@ -57,16 +61,18 @@ final class Transactions {
         }
 
         private CompletionStage<Void> end(boolean commits) {
-            return (commits ? transaction.commit() : transaction.rollBack())
+            return (commits
+                            ? client.afterSendsTo(targets, transaction::commit)
+                            : transaction.rollBack())
                     .whenComplete((_, thrown) ->
                             deferred.forEach((id, settlement) ->
                                     (commits && thrown == null ? settlement : Settlement.FAILED)
-                                            .apply(queues, id)));
+                                            .apply(client.queues, id)));
         }
     }
 
-    Transactions(QueueConnection queues) {
-        this.queues = queues;
+    Transactions(Client client) {
+        this.client = client;
     }
 
     /** Executes a message to the coordinator, and returns its outcome. */

@@ -28,6 +28,8 @@ import java.nio.CharBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -61,8 +63,8 @@ final class Transport implements Frames.Listener {
         this.sasl = sasl;
         this.onStart = onStart;
         channel = connection.transport(Channel.class);
-        frames = new Frames(connection, channel, this);
-        channel.pipeline().addLast(new FlushConsolidationHandler(FLUSHES_MAX, true), frames);
+        frames = new Frames(connection, this);
+        channel.pipeline().addLast(new FlushConsolidationHandler(FLUSHES_MAX, true));
         channel.closeFuture().addListener(_ -> stop());
     }
 
@@ -156,6 +158,18 @@ final class Transport implements Frames.Listener {
                                 periodMs,
                                 TimeUnit.MILLISECONDS);
         channel.closeFuture().addListener(_ -> timer.cancel(false));
+    }
+
+    /** Completes when the socket has taken all earlier frames, and never if it closes first. */
+    CompletionStage<Void> written() {
+        CompletableFuture<Void> result = new CompletableFuture<>();
+        channel.writeAndFlush(Unpooled.EMPTY_BUFFER)
+                .addListener(write -> {
+                    if (write.isSuccess()) {
+                        result.complete(null);
+                    }
+                });
+        return result;
     }
 
     void schedule(long delayMs, Runnable action) {

@@ -7,12 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.waystation.amqp.message.MessageDecoder;
 import io.waystation.amqp.message.MessageEncoder;
 import io.waystation.spi.protocol.ClientConnection;
+import io.waystation.spi.protocol.FrameReader;
 import io.waystation.spi.protocol.queue.QueueAddress;
 import io.waystation.spi.protocol.queue.QueueBody;
 import io.waystation.spi.protocol.queue.QueueDelivery;
@@ -33,6 +35,7 @@ import org.junit.jupiter.api.Test;
 
 import java.io.ByteArrayOutputStream;
 import java.lang.management.ManagementFactory;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -40,6 +43,8 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** Tests what the frame checks, the library and the conversions make of damaged bytes. */
@@ -172,24 +177,36 @@ class MutatedFramesTest {
     }
 
     /** Returns whether the transport still accepts frames after these bytes. */
+    @SuppressWarnings("unchecked")
     private boolean converse(byte[] bytes) {
         EmbeddedChannel channel = new EmbeddedChannel();
+        AtomicReference<Object> decoder = new AtomicReference<>();
+        FrameReader reader = proxy(FrameReader.class, (_, _, _) -> true);
         ClientConnection connection =
-                (ClientConnection)
-                        Proxy.newProxyInstance(
-                                getClass().getClassLoader(),
-                                new Class<?>[] {ClientConnection.class},
-                                (_, method, _) ->
-                                        method.getName().equals("transport") ? channel : true);
+                proxy(
+                        ClientConnection.class,
+                        (_, method, arguments) -> {
+                            if (method.getName().equals("transport")) {
+                                return channel;
+                            }
+                            decoder.set(arguments[1]);
+                            return reader;
+                        });
         var _ = new Transport(connection, null, this::openEverything);
         try {
-            channel.writeInbound(Unpooled.wrappedBuffer(bytes));
+            ((Consumer<ByteBuf>) decoder.get()).accept(Unpooled.wrappedBuffer(bytes));
+            channel.checkException();
             return true;
         } catch (IllegalStateException refusal) {
             return false;
         } finally {
             channel.finishAndReleaseAll();
         }
+    }
+
+    private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+        return type.cast(
+                Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
     }
 
     private void openEverything(Connection amqp) {

@@ -13,20 +13,18 @@ import org.apache.activemq.command.MessageId;
 import org.apache.activemq.command.ProducerId;
 import org.jspecify.annotations.Nullable;
 
-import java.util.HashSet;
 import java.util.LinkedHashSet;
-import java.util.Set;
 import java.util.UUID;
 
 /**
  * Tells the client which temporary destinations exist, because it refuses to send to others. Those
- * are its user's, and the reply addresses of the latest messages that it has received.
+ * are its user's, and the reply addresses of the latest messages that it has received. Only the
+ * latter are remembered: all connections of a user would otherwise each remember the same.
  */
 final class Announcements {
     private static final int REPLY_ADDRESSES_MAX = 10_000;
 
     private final Outgoing outgoing;
-    private final Set<QueueAddress> ofUser = new HashSet<>();
     private final LinkedHashSet<QueueAddress> ofReplies = new LinkedHashSet<>();
     private final ProducerId producer = new ProducerId("ID:" + UUID.randomUUID() + ":0:0");
     private @Nullable ConsumerInfo consumer;
@@ -40,6 +38,7 @@ final class Announcements {
     static boolean isFor(ConsumerInfo info) {
         return info.getDestination() != null
                 && AdvisorySupport.isTempDestinationAdvisoryTopic(info.getDestination())
+                && info.getConsumerId() != null
                 && info.getConsumerId().getSessionId() == -1;
     }
 
@@ -49,21 +48,13 @@ final class Announcements {
 
     void onTemporary(QueueAddress address, boolean exists) {
         ofReplies.remove(address);
-        if (exists) {
-            ofUser.add(address);
-        } else {
-            ofUser.remove(address);
-        }
         announce(address, exists);
     }
 
     /** Call it before the message is dispatched. */
     void noteReplyTo(QueueMessage message) {
         QueueAddress address = message.replyTo();
-        if (consumer == null
-                || address == null
-                || !address.isTemporary()
-                || ofUser.contains(address)) {
+        if (consumer == null || address == null || !address.isTemporary()) {
             return;
         }
         if (!ofReplies.remove(address)) {

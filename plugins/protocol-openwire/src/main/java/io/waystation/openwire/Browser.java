@@ -46,6 +46,11 @@ final class Browser implements Reader {
     }
 
     @Override
+    public @Nullable QueueAddress consumed() {
+        return null;
+    }
+
+    @Override
     public CompletionStage<Void> acknowledge(MessageAck ack, @Nullable Work work) {
         credit += Math.max(0, ack.getMessageCount());
         proceed();

@@ -4,7 +4,9 @@ import io.waystation.openwire.message.Addresses;
 import io.waystation.spi.protocol.queue.QueueAddress;
 import io.waystation.spi.protocol.queue.QueueException;
 import io.waystation.spi.protocol.queue.QueueException.Reason;
+import io.waystation.spi.protocol.queue.QueueSender;
 
+import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.Command;
 import org.apache.activemq.command.ConnectionControl;
 import org.apache.activemq.command.ConnectionId;
@@ -29,13 +31,13 @@ import org.apache.activemq.command.TransactionInfo;
 import org.jspecify.annotations.Nullable;
 
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Executes the commands of a client that has logged in. */
 final class Commands {
@@ -52,16 +54,21 @@ final class Commands {
         transactions = new Transactions(client.queues());
     }
 
-    /** Executes a command, and responds or reports its failure. */
-    void execute(Command command) {
+    /**
+     * Executes a command in its turn, and responds or reports its failure.
+     *
+     * @param bytes the memory that the command needs
+     */
+    void execute(Command command, long bytes) {
         CompletionStage<?> outcome;
         try {
-            outcome = start(command);
+            outcome = schedule(command, bytes);
         } catch (QueueException e) {
             outcome = CompletableFuture.failedStage(e);
         }
         int id = command.getCommandId();
         boolean needsResponse = command.isResponseRequired();
+        boolean isSend = command instanceof Message message && message.getTransactionId() == null;
         boolean isXa =
                 command instanceof TransactionInfo info
                         && !(info.getTransactionId() instanceof LocalTransactionId);
@@ -81,10 +88,53 @@ final class Commands {
                 client.outgoing().write(response);
             } else if (failure != null) {
                 client.outgoing().report(failure);
+                if (isSend) {
+                    client.queues().reportDropped(Errors.refusalOf(thrown));
+                }
             }
         });
     }
 
+    /**
+     * All commands follow the connection's earlier sends. If one of those is blocked, only the
+     * commands of its own session wait for it.
+     */
+    private CompletionStage<?> schedule(Command command, long bytes) {
+        return switch (command) {
+            case Message message when message.getTransactionId() == null ->
+                    producers.send(message, null);
+            case MessageAck ack when ack.getTransactionId() == null -> {
+                Reader reader = readers.get(ack.getConsumerId());
+                yield orderOf(ack.getConsumerId())
+                        .acknowledge(
+                                reader == null ? null : reader.consumed(),
+                                () -> acknowledge(ack, null));
+            }
+            case MessagePull pull ->
+                    orderOf(pull.getConsumerId())
+                            .call(sourceOf(pull.getDestination()), 0, () -> pull(pull));
+            case ConsumerInfo info when Announcements.isFor(info) -> {
+                client.announcements().start(info);
+                yield client.queues().watchTemporaries();
+            }
+            case ConsumerInfo info ->
+                    orderOf(info.getConsumerId())
+                            .call(sourceOf(info.getDestination()), bytes, () -> addReader(info));
+            case ProducerInfo info -> producers.add(info);
+            case RemoveInfo info -> remove(info);
+            default -> producers.orderOf(null).call(null, bytes, () -> start(command));
+        };
+    }
+
+    private QueueSender orderOf(@Nullable ConsumerId consumer) {
+        return producers.orderOf(consumer == null ? null : consumer.getSessionId());
+    }
+
+    private static @Nullable QueueAddress sourceOf(@Nullable ActiveMQDestination destination) {
+        return destination == null ? null : Addresses.of(destination);
+    }
+
+    /** Starts a command that belongs to a transaction, or to no session. */
     private CompletionStage<?> start(Command command) {
         return switch (command) {
             case Message message ->
@@ -93,22 +143,17 @@ final class Commands {
                     within(
                             ack.isDeliveredAck() ? null : ack.getTransactionId(),
                             work -> acknowledge(ack, work));
-            case MessagePull pull ->
-                    withReader(pull.getConsumerId(), reader -> reader.pull(pull.getTimeout()));
             case ConsumerControl control ->
                     withReader(
                             control.getConsumerId(),
                             reader -> reader.setPrefetch(control.getPrefetch()));
             case TransactionInfo info -> transactions.execute(info);
-            case ConsumerInfo info -> addReader(info);
-            case ProducerInfo info -> producers.add(info);
             case DestinationInfo info -> change(info);
             case RemoveSubscriptionInfo info ->
                     client.queues()
                             .unsubscribe(
                                     Objects.requireNonNullElse(info.getSubscriptionName(), ""),
                                     false);
-            case RemoveInfo info -> remove(info);
             // A reconnecting client sends the placeholders of its own open requests as responses.
             case SessionInfo _, ConnectionControl _, Response _ -> Client.DONE;
             default ->
@@ -118,6 +163,10 @@ final class Commands {
                                     + command.getClass().getSimpleName()
                                     + " is not allowed after the login");
         };
+    }
+
+    private CompletionStage<Void> pull(MessagePull pull) {
+        return withReader(pull.getConsumerId(), reader -> reader.pull(pull.getTimeout()));
     }
 
     /**
@@ -163,10 +212,6 @@ final class Commands {
         if (id == null) {
             throw new QueueException(Reason.INVALID, "The consumer id is missing");
         }
-        if (Announcements.isFor(info)) {
-            client.announcements().start(info);
-            return client.queues().watchTemporaries();
-        }
         // A client repeats the request that was open when it reconnected.
         Reader reader = readers.get(id);
         if (reader == null) {
@@ -200,37 +245,38 @@ final class Commands {
         long lastSeenId =
                 given == RemoveInfo.LAST_DELIVERED_UNKNOWN || given == 0 ? Long.MAX_VALUE : given;
         return switch (info.getObjectId()) {
-            case ConsumerId id ->
-                    close(readers.containsKey(id) ? List.of(id) : List.of(), lastSeenId);
+            case ConsumerId id -> orderOf(id).call(null, 0, () -> close(Stream.of(id), lastSeenId));
             case ProducerId id -> {
                 producers.remove(id);
                 yield Client.DONE;
             }
             case SessionId id -> {
+                QueueSender order = producers.orderOf(id.getValue());
                 producers.removeSession(id.getValue());
-                yield close(
-                        readers.keySet().stream()
-                                .filter(each -> each.getSessionId() == id.getValue())
-                                .toList(),
-                        lastSeenId);
+                yield order.call(null, 0, () -> close(readersOf(id), lastSeenId));
             }
-            case ConnectionId _ -> {
-                client.reportFailureOf(close(List.copyOf(readers.keySet()), lastSeenId));
-                yield client.queues().close();
-            }
+            case ConnectionId _ ->
+                    client.queues().finishSends().thenCompose(_ -> disconnect(lastSeenId));
             case null, default ->
                     throw new QueueException(
                             Reason.INVALID, "The id of the removed object is missing");
         };
     }
 
-    private CompletionStage<Void> close(List<ConsumerId> ids, long lastSeenId) {
+    private Stream<ConsumerId> readersOf(SessionId session) {
+        return readers.keySet().stream().filter(id -> id.getSessionId() == session.getValue());
+    }
+
+    private CompletionStage<Void> disconnect(long lastSeenId) {
+        client.reportFailureOf(close(readers.keySet().stream(), lastSeenId));
+        return client.queues().close();
+    }
+
+    private CompletionStage<Void> close(Stream<ConsumerId> ids, long lastSeenId) {
         return CompletableFuture.allOf(
-                ids.stream()
-                        .map(id ->
-                                Objects.requireNonNull(readers.remove(id))
-                                        .close(lastSeenId)
-                                        .toCompletableFuture())
+                ids.toList().stream()
+                        .flatMap(id -> Stream.ofNullable(readers.remove(id)))
+                        .map(reader -> reader.close(lastSeenId).toCompletableFuture())
                         .toArray(CompletableFuture<?>[]::new));
     }
 }

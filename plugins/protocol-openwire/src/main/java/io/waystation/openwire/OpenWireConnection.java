@@ -1,12 +1,13 @@
 package io.waystation.openwire;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.waystation.openwire.codec.Codec;
 import io.waystation.openwire.codec.FrameDecoder;
+import io.waystation.openwire.message.Messages;
 import io.waystation.spi.protocol.ClientConnection;
 import io.waystation.spi.protocol.ConnectionListener;
+import io.waystation.spi.protocol.FrameReader;
 import io.waystation.spi.protocol.ProtocolException;
 import io.waystation.spi.protocol.RequestSignature;
 import io.waystation.spi.protocol.queue.QueueAddress;
@@ -30,13 +31,12 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /** One client's socket: it negotiates the format, logs the client in, and exchanges keep-alives. */
 @SuppressWarnings("FutureReturnValueIgnored")
-final class OpenWireConnection extends ChannelInboundHandlerAdapter
-        implements ConnectionListener, QueueListener {
+final class OpenWireConnection implements ConnectionListener, QueueListener {
     private static final Logger LOG = LoggerFactory.getLogger(OpenWireConnection.class);
     private static final long CHECK_MS_MIN = 100;
 
@@ -46,29 +46,50 @@ final class OpenWireConnection extends ChannelInboundHandlerAdapter
     private final ClientConnection connection;
     private final Channel channel;
     private final Codec codec = new Codec();
-    private final FrameDecoder decoder;
+    private final FrameDecoder decoder = new FrameDecoder(codec);
+    private final FrameReader reader;
     private final Outgoing outgoing;
     private final Announcements announcements;
     private @Nullable Negotiation format;
     private @Nullable Commands commands;
-    private @Nullable ScheduledFuture<?> timer;
-    private long readNs = System.nanoTime();
+    private @Nullable QueueConnection queues;
     private boolean isClosing;
 
     OpenWireConnection(ClientConnection connection) {
         this.connection = connection;
         channel = connection.transport(Channel.class);
-        decoder = new FrameDecoder(connection, codec);
         outgoing = new Outgoing(channel, codec);
         announcements = new Announcements(outgoing);
-        channel.pipeline().addLast(decoder, this);
+        reader = connection.readFrames(ByteBuf.class, this::decode);
     }
 
-    @Override
-    public void channelRead(ChannelHandlerContext context, Object read) throws IOException {
-        if (isClosing) {
-            return;
+    private void decode(ByteBuf in) {
+        try {
+            while (!isClosing && handleNext(in)) {}
+        } catch (IOException e) {
+            throw new IllegalStateException(e.getMessage(), e);
         }
+        if (isClosing) {
+            in.skipBytes(in.readableBytes());
+        }
+    }
+
+    /** Returns whether a frame was handled. */
+    private boolean handleNext(ByteBuf in) throws IOException {
+        FrameDecoder.Frame frame = decoder.peek(in, reader::mayDecode);
+        if (frame == null) {
+            return false;
+        }
+        long inflatedBytes = Messages.inflatedBytes(frame.command());
+        if (inflatedBytes > 0 && !reader.mayDecode(frame.bytes() + inflatedBytes)) {
+            return false;
+        }
+        in.skipBytes(frame.bytes());
+        handle(frame.command(), frame.bytes() + inflatedBytes);
+        return true;
+    }
+
+    private void handle(Command read, long bytes) throws IOException {
         if (format == null) {
             negotiate(read);
         } else if (read instanceof KeepAliveInfo keepAlive) {
@@ -76,38 +97,18 @@ final class OpenWireConnection extends ChannelInboundHandlerAdapter
                 outgoing.write(new KeepAliveInfo());
             }
         } else if (read instanceof ShutdownInfo) {
+            if (queues != null) {
+                queues.finishSends();
+            }
             close();
         } else if (commands != null) {
-            commands.execute((Command) read);
+            commands.execute(read, bytes);
         } else if (read instanceof ConnectionInfo info) {
             logIn(info);
         }
     }
 
-    @Override
-    public void channelReadComplete(ChannelHandlerContext context) {
-        readNs = System.nanoTime();
-    }
-
-    @Override
-    public void channelInactive(ChannelHandlerContext context) {
-        if (timer != null) {
-            timer.cancel(false);
-        }
-    }
-
-    /** The node's handler, which precedes the plugin's, logs the cause and closes the socket. */
-    @Override
-    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        isClosing = true;
-        channel.pipeline()
-                .fireExceptionCaught(
-                        cause instanceof IOException
-                                ? new IllegalStateException(cause.getMessage())
-                                : cause);
-    }
-
-    private void negotiate(Object first) throws IOException {
+    private void negotiate(Command first) throws IOException {
         if (!(first instanceof WireFormatInfo info)) {
             throw new IllegalStateException("the client has not begun with its wire format");
         }
@@ -118,29 +119,23 @@ final class OpenWireConnection extends ChannelInboundHandlerAdapter
         codec.setVersion(agreed.version());
         outgoing.limitFrames(agreed.frameBytesMax());
         if (agreed.inactivityMs() > 0) {
-            keepAlive(agreed.inactivityMs());
+            long checkMs = Math.max(CHECK_MS_MIN, agreed.inactivityMs() / 4);
+            reader.expectHeartbeats(agreed.inactivityMs() + checkMs);
+            Future<?> timer =
+                    channel.eventLoop()
+                            .scheduleWithFixedDelay(
+                                    () -> keepAlive(checkMs),
+                                    checkMs,
+                                    checkMs,
+                                    TimeUnit.MILLISECONDS);
+            channel.closeFuture().addListener(_ -> timer.cancel(false));
         }
     }
 
-    private void keepAlive(long inactivityMs) {
-        long nowNs = System.nanoTime();
-        long checkMs = Math.max(CHECK_MS_MIN, inactivityMs / 4);
-        if (!channel.config().isAutoRead()) {
-            readNs = nowNs;
-        }
-        if (TimeUnit.NANOSECONDS.toMillis(nowNs - readNs) > inactivityMs + checkMs) {
-            channel.pipeline()
-                    .fireExceptionCaught(
-                            new IllegalStateException(
-                                    "the client has sent no keep-alive for "
-                                            + inactivityMs
-                                            + " ms"));
-            return;
-        }
-        if (TimeUnit.NANOSECONDS.toMillis(nowNs - outgoing.writtenNs()) >= checkMs) {
+    private void keepAlive(long checkMs) {
+        if (TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - outgoing.writtenNs()) >= checkMs) {
             outgoing.write(new KeepAliveInfo());
         }
-        timer = outgoing.schedule(checkMs, () -> keepAlive(inactivityMs));
     }
 
     /**
@@ -157,9 +152,9 @@ final class OpenWireConnection extends ChannelInboundHandlerAdapter
                         : RequestSignature.ofPassword(
                                 info.getUserName(),
                                 Objects.requireNonNullElse(info.getPassword(), ""));
-        QueueConnection queues;
+        QueueConnection opening;
         try {
-            queues =
+            opening =
                     connection.queues(
                             new QueueLogin(info.getConnectionId().getValue(), true, true),
                             signature,
@@ -168,11 +163,12 @@ final class OpenWireConnection extends ChannelInboundHandlerAdapter
             refuse(info, new SecurityException(e.getMessage()));
             return;
         }
+        queues = opening;
         decoder.noteLogin();
-        commands = new Commands(new Client(queues, outgoing, announcements));
+        commands = new Commands(new Client(opening, outgoing, announcements));
         CompletionStage<Void> claimed =
-                info.getClientId() == null ? Client.DONE : queues.claim(info.getClientId());
-        queues.opened()
+                info.getClientId() == null ? Client.DONE : opening.claim(info.getClientId());
+        opening.opened()
                 .thenAccept(name -> outgoing.write(describeBroker(name)))
                 .thenCompose(_ -> claimed)
                 .whenComplete((_, thrown) -> {

@@ -30,11 +30,20 @@ final class Producers {
     private final Client client;
     private final Map<Long, QueueSender> bySession = new HashMap<>();
 
+    /** Orders the commands that belong to no session that sends. It is never blocked. */
+    private final QueueSender common;
+
     /** The producers that wait for a {@link ProducerAck} when their window is full. */
     private final Map<ProducerId, ProducerInfo> windowed = new HashMap<>();
 
     Producers(Client client) {
         this.client = client;
+        common = client.queues().sender(0);
+    }
+
+    /** Returns the sender whose earlier sends a command of a session must follow. */
+    QueueSender orderOf(@Nullable Long session) {
+        return bySession.getOrDefault(session, common);
     }
 
     CompletionStage<Void> add(ProducerInfo info) {
@@ -84,7 +93,9 @@ final class Producers {
             sender = client.queues().sender(session);
             bySession.put(session, sender);
         }
-        return sender.send(copies, tokenOf(message));
+        return message.isResponseRequired()
+                ? sender.send(copies, tokenOf(message))
+                : sender.sendOrWait(copies, () -> true);
     }
 
     /**
@@ -93,7 +104,7 @@ final class Producers {
      */
     private static @Nullable String tokenOf(Message message) {
         MessageId id = message.getMessageId();
-        if (!message.isResponseRequired() || id == null || id.getProducerId() == null) {
+        if (id == null || id.getProducerId() == null) {
             return null;
         }
         return id.getProducerId().getSessionId()

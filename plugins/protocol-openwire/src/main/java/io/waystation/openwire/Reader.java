@@ -1,5 +1,7 @@
 package io.waystation.openwire;
 
+import io.waystation.spi.protocol.queue.QueueAddress;
+
 import org.apache.activemq.command.MessageAck;
 import org.jspecify.annotations.Nullable;
 
@@ -8,6 +10,9 @@ import java.util.concurrent.CompletionStage;
 /** A consumer or a browser. */
 interface Reader {
     CompletionStage<Void> opened();
+
+    /** Returns the destination that the reader takes messages from; null for a browser. */
+    @Nullable QueueAddress consumed();
 
     /** Handles an acknowledgement, which may belong to a transaction. */
     CompletionStage<Void> acknowledge(MessageAck ack, @Nullable Work work);

@@ -95,6 +95,11 @@ final class Subscriber implements Reader, QueueConsumer.Listener {
     }
 
     @Override
+    public QueueAddress consumed() {
+        return source;
+    }
+
+    @Override
     public void onDelivery(QueueDelivery delivery) {
         try {
             dispatched.add(client.dispatch(info, source, delivery), delivery.message().priority());

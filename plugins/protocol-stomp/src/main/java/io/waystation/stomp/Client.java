@@ -1,5 +1,6 @@
 package io.waystation.stomp;
 
+import io.waystation.spi.protocol.FrameReader;
 import io.waystation.spi.protocol.queue.QueueConnection;
 import io.waystation.spi.protocol.queue.QueueConnection.Outcome;
 import io.waystation.spi.protocol.queue.QueueException;
@@ -22,6 +23,7 @@ import java.util.stream.Stream;
  */
 record Client(
         QueueConnection queues,
+        FrameReader reader,
         Outgoing outgoing,
         Destinations destinations,
         Set<String> messageIds,

@@ -1,21 +1,27 @@
 package io.waystation.stomp;
 
+import io.waystation.spi.protocol.queue.QueueAddress;
 import io.waystation.spi.protocol.queue.QueueConnection.Outcome;
+import io.waystation.spi.protocol.queue.QueueException;
 import io.waystation.spi.protocol.queue.QueueMessage;
 import io.waystation.spi.protocol.queue.QueueSender;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
-/** Executes the frames of a client that has logged in. */
+/**
+ * Executes the frames of a client that has logged in. They take effect in their order, and none
+ * does after a refused one.
+ */
+@SuppressWarnings("FutureReturnValueIgnored")
 final class Commands {
     private static final int SUBSCRIPTIONS_MAX = 10_000;
     private static final int TRANSACTIONS_MAX = 4_096;
@@ -25,25 +31,76 @@ final class Commands {
     private final Map<String, Subscription> subscriptions = new LinkedHashMap<>();
     private final Map<String, Transaction> transactions = new HashMap<>();
 
+    /** Completes when the transactions have the sends that were added to them; null if none was. */
+    private @Nullable CompletionStage<Void> staging;
+
     Commands(Client client) {
         this.client = client;
-        sender = client.queues().sender(0);
+        sender = client.queues().strictSender();
     }
 
     /** Completes when the frame has taken effect. A refusal may also be thrown. */
     CompletionStage<Void> execute(Frame frame) {
-        CompletionStage<Void> executed =
-                switch (frame.command) {
-                    case "SEND" -> send(frame);
-                    case "SUBSCRIBE" -> subscribe(frame);
-                    case "UNSUBSCRIBE" -> unsubscribe(frame);
-                    case "ACK" -> settle(frame, true);
-                    case "NACK" -> settle(frame, false);
-                    case "BEGIN" -> begin(frame.require("transaction"));
-                    case "COMMIT" -> end(frame).commit();
-                    case "ABORT" -> end(frame).abort();
-                    default -> throw Frame.invalid("The client is already connected");
-                };
+        boolean isStored = frame.command.equals("SEND") || frame.command.equals("COMMIT");
+        if (!isStored || frame.find("receipt") != null) {
+            return schedule(frame);
+        }
+        try {
+            return schedule(frame).whenComplete((_, thrown) -> reportDropped(thrown));
+        } catch (QueueException e) {
+            reportDropped(e);
+            throw e;
+        }
+    }
+
+    private void reportDropped(@Nullable Throwable thrown) {
+        Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
+        if (cause instanceof QueueException refusal) {
+            client.queues().reportDropped(refusal);
+        }
+    }
+
+    private CompletionStage<Void> schedule(Frame frame) {
+        boolean isSend = frame.command.equals("SEND");
+        if (isSend && frame.find("transaction") != null) {
+            return stage(frame);
+        }
+        CompletionStage<Void> staged = staging;
+        if (staged != null && !frame.command.equals("ABORT")) {
+            staging = null;
+            sender.call(null, 0, () -> staged);
+        }
+        if (isSend) {
+            return withCreations(send(frame));
+        } else if (frame.command.equals("ACK") || frame.command.equals("NACK")) {
+            Subscription owner = ownerOf(frame);
+            if (owner != null && frame.find("transaction") == null) {
+                return sender.acknowledge(owner.source(), () -> start(frame));
+            }
+            return sender.call(
+                    owner == null ? null : owner.source(), frame.bytes(), () -> start(frame));
+        }
+        QueueAddress source =
+                frame.command.equals("SUBSCRIBE")
+                        ? client.destinations().parse(frame.require("destination"))
+                        : null;
+        return withCreations(sender.call(source, frame.bytes(), () -> start(frame)));
+    }
+
+    private CompletionStage<Void> start(Frame frame) {
+        return switch (frame.command) {
+            case "SUBSCRIBE" -> subscribe(frame);
+            case "UNSUBSCRIBE" -> unsubscribe(frame);
+            case "ACK" -> settle(frame, true);
+            case "NACK" -> settle(frame, false);
+            case "BEGIN" -> begin(frame.require("transaction"));
+            case "COMMIT" -> end(frame).commit();
+            case "ABORT" -> end(frame).abort();
+            default -> throw Frame.invalid("The client is already connected");
+        };
+    }
+
+    private CompletionStage<Void> withCreations(CompletionStage<Void> executed) {
         return client.destinations().takeCreations().thenCompose(_ -> executed);
     }
 
@@ -55,9 +112,29 @@ final class Commands {
     }
 
     private CompletionStage<Void> send(Frame frame) {
-        Transaction transaction = transactionOf(frame);
         List<QueueMessage> copies = Messages.decode(frame, client.destinations());
-        return transaction == null ? sender.send(copies, null) : transaction.send(copies);
+        return frame.find("receipt") == null
+                ? sender.sendOrWait(copies, () -> true)
+                : sender.send(copies, null);
+    }
+
+    /**
+     * The sends of transactions do not wait for each other, so that they are stored in batches. The
+     * next other frame waits for them, unless it is an ABORT.
+     */
+    private CompletionStage<Void> stage(Frame frame) {
+        List<QueueMessage> copies = Messages.decode(frame, client.destinations());
+        String name = frame.require("transaction");
+        CompletionStage<Void> staged =
+                sender.call(
+                                null,
+                                frame.bytes(),
+                                () ->
+                                        CompletableFuture.completedStage(
+                                                transactionNamed(name).send(copies)))
+                        .thenCompose(sent -> sent);
+        staging = staging == null ? staged : staging.thenCompose(_ -> staged);
+        return withCreations(staged);
     }
 
     private CompletionStage<Void> subscribe(Frame frame) {
@@ -93,26 +170,36 @@ final class Commands {
 
     private CompletionStage<Void> settle(Frame frame, boolean isAccepted) {
         Transaction transaction = transactionOf(frame);
-        String name = frame.find("id") != null ? frame.require("id") : frame.require("message-id");
-        String key = frame.find("subscription");
-        Collection<Subscription> candidates =
-                key == null
-                        ? subscriptions.values()
-                        : Stream.ofNullable(subscriptions.get(key)).toList();
-        for (Subscription subscription : candidates) {
-            Map<Long, String> deliveries = subscription.take(name);
-            if (deliveries.isEmpty()) {
-                continue;
-            } else if (transaction == null) {
-                subscription.forget(deliveries);
-                return client.settle(
-                        isAccepted ? Outcome.ACCEPTED : Outcome.FAILED,
-                        deliveries.keySet().stream().mapToLong(Long::longValue));
-            }
+        Subscription subscription = ownerOf(frame);
+        if (subscription == null) {
+            throw Frame.invalid(
+                    "No subscription waits for the " + frame.command + " of " + nameOf(frame));
+        }
+        Map<Long, String> deliveries = subscription.take(nameOf(frame));
+        if (transaction != null) {
             transaction.settle(subscription, deliveries, isAccepted);
             return Client.DONE;
         }
-        throw Frame.invalid("No subscription waits for the " + frame.command + " of " + name);
+        subscription.forget(deliveries);
+        return client.settle(
+                isAccepted ? Outcome.ACCEPTED : Outcome.FAILED,
+                deliveries.keySet().stream().mapToLong(Long::longValue));
+    }
+
+    /** Returns the subscription that waits for an ACK or NACK, or null. */
+    private @Nullable Subscription ownerOf(Frame frame) {
+        String name = nameOf(frame);
+        String key = frame.find("subscription");
+        return (key == null
+                        ? subscriptions.values().stream()
+                        : Stream.ofNullable(subscriptions.get(key)))
+                .filter(subscription -> subscription.awaits(name))
+                .findFirst()
+                .orElse(null);
+    }
+
+    private static String nameOf(Frame settlement) {
+        return settlement.require(settlement.find("id") != null ? "id" : "message-id");
     }
 
     private CompletionStage<Void> begin(String name) {
@@ -126,16 +213,21 @@ final class Commands {
 
     private Transaction end(Frame frame) {
         String name = frame.require("transaction");
-        Transaction transaction = Objects.requireNonNull(transactionOf(frame));
+        Transaction transaction = transactionNamed(name);
         transactions.remove(name);
         return transaction;
     }
 
     private @Nullable Transaction transactionOf(Frame frame) {
         String name = frame.find("transaction");
-        if (name != null && !transactions.containsKey(name)) {
+        return name == null ? null : transactionNamed(name);
+    }
+
+    private Transaction transactionNamed(String name) {
+        Transaction transaction = transactions.get(name);
+        if (transaction == null) {
             throw Frame.invalid("The transaction " + name + " does not exist");
         }
-        return transactions.get(name);
+        return transaction;
     }
 }

@@ -87,4 +87,13 @@ final class Frame {
         ByteBufUtil.writeUtf8(out, head.append('\n'));
         return out.writeBytes(body).writeByte(0).writeByte('\n');
     }
+
+    /** Returns about how much memory the frame holds. */
+    long bytes() {
+        long bytes = body.length;
+        for (Map.Entry<String, String> header : headers.entrySet()) {
+            bytes += 64 + header.getKey().length() + header.getValue().length();
+        }
+        return bytes;
+    }
 }

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.LongPredicate;
 
 /** Parses a client's frames as their bytes arrive. It examines each byte once. */
 final class FrameParser {
@@ -53,8 +54,10 @@ final class FrameParser {
     /**
      * Returns the next frame, or null until it is complete. Throws a {@link QueueException} for bad
      * input.
+     *
+     * @param mayDecode whether there is memory for a frame of a size; if not, the frame waits
      */
-    @Nullable Frame next(ByteBuf in) {
+    @Nullable Frame next(ByteBuf in, LongPredicate mayDecode) {
         while (!isInBody) {
             String line = line(in);
             if (line == null) {
@@ -66,7 +69,9 @@ final class FrameParser {
         int length = bodyBytes >= 0 ? bodyBytes : find(in, (byte) 0);
         if ((length < 0 ? in.readableBytes() : length) > bodyBytesMax()) {
             throw Frame.invalid("The body exceeds " + bodyBytesMax() + " bytes");
-        } else if (length < 0 || in.readableBytes() <= length) {
+        } else if (length < 0
+                || in.readableBytes() <= length
+                || !mayDecode.test(headBytes + length)) {
             return null;
         }
         parsed.body = new byte[length];

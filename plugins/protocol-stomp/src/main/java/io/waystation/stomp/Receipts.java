@@ -1,8 +1,5 @@
 package io.waystation.stomp;
 
-import io.waystation.spi.protocol.queue.QueueException;
-import io.waystation.spi.protocol.queue.QueueException.Reason;
-
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayDeque;
@@ -16,9 +13,6 @@ import java.util.function.BiConsumer;
  */
 @SuppressWarnings("FutureReturnValueIgnored")
 final class Receipts {
-    /** Frames that wait behind a send to a full destination. */
-    private static final int PENDING_MAX = 262_144;
-
     private final Outgoing outgoing;
     private final BiConsumer<Throwable, @Nullable String> onFailure;
     private final Deque<Pending> pending = new ArrayDeque<>();
@@ -40,13 +34,6 @@ final class Receipts {
     Receipts(Outgoing outgoing, BiConsumer<Throwable, @Nullable String> onFailure) {
         this.outgoing = outgoing;
         this.onFailure = onFailure;
-    }
-
-    void checkRoom() {
-        if (pending.size() >= PENDING_MAX) {
-            throw new QueueException(
-                    Reason.LIMIT_EXCEEDED, PENDING_MAX + " frames wait for an earlier one");
-        }
     }
 
     /** Answers a frame once it and all earlier ones have taken effect, and then runs an action. */

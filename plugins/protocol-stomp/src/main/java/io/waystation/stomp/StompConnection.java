@@ -2,16 +2,14 @@ package io.waystation.stomp;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.flush.FlushConsolidationHandler;
 import io.waystation.spi.protocol.ClientConnection;
 import io.waystation.spi.protocol.ConnectionListener;
+import io.waystation.spi.protocol.FrameReader;
 import io.waystation.spi.protocol.ProtocolException;
 import io.waystation.spi.protocol.RequestSignature;
 import io.waystation.spi.protocol.queue.QueueConnection;
 import io.waystation.spi.protocol.queue.QueueException;
-import io.waystation.spi.protocol.queue.QueueException.Reason;
 import io.waystation.spi.protocol.queue.QueueListener;
 import io.waystation.spi.protocol.queue.QueueLogin;
 
@@ -21,7 +19,6 @@ import org.slf4j.LoggerFactory;
 
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
-import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -31,8 +28,7 @@ import java.util.concurrent.TimeUnit;
 
 /** One client's socket: it logs the client in, exchanges heartbeats, and ends the connection. */
 @SuppressWarnings("FutureReturnValueIgnored")
-final class StompConnection extends ByteToMessageDecoder
-        implements ConnectionListener, QueueListener {
+final class StompConnection implements ConnectionListener, QueueListener {
     private static final Logger LOG = LoggerFactory.getLogger(StompConnection.class);
     private static final int FLUSHES_MAX = 256;
     private static final int ERROR_CHARS_MAX = 1_000;
@@ -42,13 +38,13 @@ final class StompConnection extends ByteToMessageDecoder
 
     private final ClientConnection connection;
     private final Channel channel;
+    private final FrameReader reader;
     private final FrameParser parser = new FrameParser();
     private final Outgoing outgoing;
     private final Receipts receipts;
     private @Nullable QueueConnection queues;
     private @Nullable Commands commands;
-    private int chargedBytes;
-    private int silentIntervals;
+    private int headBytes;
     private boolean isEnding;
     private boolean hasReported;
 
@@ -57,50 +53,41 @@ final class StompConnection extends ByteToMessageDecoder
         channel = connection.transport(Channel.class);
         outgoing = new Outgoing(channel);
         receipts = new Receipts(outgoing, this::report);
-        channel.pipeline().addLast(new FlushConsolidationHandler(FLUSHES_MAX, true), this);
+        channel.pipeline().addLast(new FlushConsolidationHandler(FLUSHES_MAX, true));
+        reader = connection.readFrames(ByteBuf.class, this::decode);
     }
 
-    @Override
-    protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
+    private void decode(ByteBuf in) {
+        while (!isEnding && handleNext(in)) {}
+        if (isEnding) {
+            in.skipBytes(in.readableBytes());
+        }
+        reader.addPartialBytes(parser.heldBytes() - headBytes);
+        headBytes = parser.heldBytes();
+    }
+
+    /** Returns whether a frame was handled. */
+    private boolean handleNext(ByteBuf in) {
         String receipt = null;
         try {
-            Frame frame = isEnding || !channel.isActive() ? null : parser.next(in);
-            if (isEnding || !channel.isActive()) {
-                in.skipBytes(in.readableBytes());
+            Frame frame = parser.next(in, reader::mayDecode);
+            if (frame == null) {
+                return false;
             }
-            charge(frame == null ? in.readableBytes() + parser.heldBytes() : 0);
-            if (frame != null) {
-                receipt = frame.find("receipt");
-                execute(frame, receipt == null ? null : Client.checkName("receipt", receipt));
-            }
+            receipt = frame.find("receipt");
+            execute(frame, receipt == null ? null : Client.checkName("receipt", receipt));
         } catch (QueueException | ProtocolException e) {
             isEnding = true;
             receipts.add(receipt, CompletableFuture.failedStage(e), () -> {});
         }
-    }
-
-    /** The inherited method would read on while the node has paused the client. */
-    @Override
-    public void channelReadComplete(ChannelHandlerContext context) {
-        silentIntervals = 0;
-        discardSomeReadBytes();
-    }
-
-    private void charge(int heldBytes) {
-        if (heldBytes != chargedBytes
-                && channel.isActive()
-                && !connection.reserveRequestBytes(heldBytes - chargedBytes)) {
-            throw new QueueException(Reason.FULL, "The node has no memory for a large frame now");
-        }
-        chargedBytes = heldBytes;
+        return true;
     }
 
     private void execute(Frame frame, @Nullable String receipt) {
-        receipts.checkRoom();
         if (commands == null) {
             logIn(frame);
         } else if (frame.command.equals("DISCONNECT")) {
-            receipts.add(receipt, end(), outgoing::close);
+            receipts.add(receipt, leave(), outgoing::close);
         } else {
             receipts.add(receipt, commands.execute(frame), () -> {});
         }
@@ -130,6 +117,7 @@ final class StompConnection extends ByteToMessageDecoder
                 new Commands(
                         new Client(
                                 opening,
+                                reader,
                                 outgoing,
                                 new Destinations(opening),
                                 new HashSet<>(),
@@ -146,7 +134,9 @@ final class StompConnection extends ByteToMessageDecoder
                                     .with("session", UUID.randomUUID())
                                     .with("heart-beat", heartbeats.header()));
                     repeat(heartbeats.sendMs() * 4 / 5, outgoing::writeHeartbeat);
-                    repeat(heartbeats.expectMs(), this::checkSilence);
+                    if (heartbeats.expectMs() > 0) {
+                        reader.expectHeartbeats(SILENT_INTERVALS_MAX * heartbeats.expectMs());
+                    }
                 });
     }
 
@@ -160,13 +150,12 @@ final class StompConnection extends ByteToMessageDecoder
         }
     }
 
-    private void checkSilence() {
-        if (channel.config().isAutoRead() && ++silentIntervals > SILENT_INTERVALS_MAX) {
-            onLost("the client has sent no heartbeat for " + SILENT_INTERVALS_MAX + " intervals");
-        }
+    /** Reads no further frame, and ends the connection after the earlier ones. */
+    private CompletionStage<Void> leave() {
+        isEnding = true;
+        return queues == null ? Client.DONE : queues.finishSends().thenCompose(_ -> end());
     }
 
-    /** Reads no further frame, and completes when the earlier ones have taken effect. */
     private CompletionStage<Void> end() {
         isEnding = true;
         if (commands == null || queues == null) {
@@ -231,7 +220,7 @@ final class StompConnection extends ByteToMessageDecoder
         if (!isEnding) {
             receipts.add(
                     null,
-                    end(),
+                    leave(),
                     () -> {
                         writeError("The node or its STOMP plugin is stopping; connect again", null);
                         outgoing.close();

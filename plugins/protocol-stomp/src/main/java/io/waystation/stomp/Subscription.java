@@ -80,6 +80,9 @@ final class Subscription implements QueueConsumer.Listener {
         source = request.address();
         consumer = client.queues().consume(request, this);
         consumer.grant(prefetch);
+        if (mode == Mode.AUTO) {
+            client.reader().limitSendBuffer();
+        }
     }
 
     /** Returns the name of the durable subscription that a frame means, or an empty string. */
@@ -119,6 +122,15 @@ final class Subscription implements QueueConsumer.Listener {
 
     CompletionStage<Void> opened() {
         return consumer.opened();
+    }
+
+    QueueAddress source() {
+        return source;
+    }
+
+    /** Returns whether the client may acknowledge a message under this name. */
+    boolean awaits(String name) {
+        return find(name) != null;
     }
 
     boolean isClosed() {

@@ -93,7 +93,9 @@ class FrameParserTest {
         try {
             while (in.writerIndex() < bytes.length) {
                 in.writerIndex(Math.min(bytes.length, in.writerIndex() + partBytes));
-                for (Frame frame = parser.next(in); frame != null; frame = parser.next(in)) {
+                for (Frame frame = parser.next(in, _ -> true);
+                        frame != null;
+                        frame = parser.next(in, _ -> true)) {
                     frames.add(frame.command + frame.headers + Arrays.toString(frame.body));
                 }
             }

@@ -50,6 +50,7 @@ final class Handshake extends ByteToMessageDecoder {
                         (engine, failure) -> {
                             if (failure != null) {
                                 connection.reject(
+                                        CloseReason.ACCESS,
                                         "there is no certificate: " + failure.getMessage());
                             } else if (context.channel().isOpen()) {
                                 secure(context, engine);

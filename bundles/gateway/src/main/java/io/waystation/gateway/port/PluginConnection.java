@@ -3,19 +3,22 @@ package io.waystation.gateway.port;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPromise;
+import io.netty.channel.socket.ChannelOutputShutdownEvent;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.ScheduledFuture;
+import io.waystation.gateway.queue.QueueContext;
 import io.waystation.gateway.queue.Queues;
 import io.waystation.gateway.session.Caller;
+import io.waystation.gateway.session.MasterAccess;
 import io.waystation.gateway.session.Sessions;
 import io.waystation.spi.access.OpenConnection;
 import io.waystation.spi.protocol.ClientConnection;
 import io.waystation.spi.protocol.ClientSession;
 import io.waystation.spi.protocol.ConnectionListener;
+import io.waystation.spi.protocol.FrameReader;
+import io.waystation.spi.protocol.ProtocolException;
 import io.waystation.spi.protocol.RequestSignature;
 import io.waystation.spi.protocol.queue.QueueConnection;
 import io.waystation.spi.protocol.queue.QueueListener;
@@ -31,8 +34,11 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 import javax.net.ssl.SSLEngine;
 
@@ -43,6 +49,9 @@ import javax.net.ssl.SSLEngine;
 @SuppressWarnings("FutureReturnValueIgnored")
 final class PluginConnection extends ChannelDuplexHandler implements ClientConnection {
     static final long DRAIN_MS = 3_000;
+
+    /** Until then, the sends of a drained client are still stored. */
+    static final long LINGER_MS = DRAIN_MS + 750;
 
     private static final Logger LOG = LoggerFactory.getLogger(PluginConnection.class);
     private static final long TICK_MS = 250;
@@ -57,19 +66,26 @@ final class PluginConnection extends ChannelDuplexHandler implements ClientConne
 
     private final Channel channel;
     private final Plugin plugin;
-    private final PortTls tls;
+    private final PortSetup setup;
+    private final PortCounts counts;
     private final Caller caller;
     private final Sessions sessions;
     private final LogLimiter logLimiter;
     private final HeldBytes requests = new HeldBytes();
     private final HeldBytes responses = new HeldBytes();
     private final HeldBytes unsent = new HeldBytes();
+    private final CompletableFuture<Void> finished = new CompletableFuture<>();
     private final long acceptedNs = System.nanoTime();
     private long readNs = acceptedNs;
     private @Nullable ChannelHandlerContext context;
     private @Nullable ConnectionListener listener;
     private @Nullable ScheduledFuture<?> timer;
+    private @Nullable PacedReader reader;
     private @Nullable Queues queues;
+    private @Nullable QueueListener queueListener;
+
+    private boolean isLoginRefused;
+    private boolean isCloseCounted;
     private boolean isPlaintext;
     private boolean isDraining;
     private boolean isRejected;
@@ -81,12 +97,17 @@ final class PluginConnection extends ChannelDuplexHandler implements ClientConne
     private volatile Sessions.Summary summary = Sessions.Summary.NONE;
 
     PluginConnection(
-            Channel channel, Plugin plugin, PortSetup setup, Caller caller, LogLimiter logLimiter) {
-        this.channel = channel;
+            Plugin plugin,
+            PortSetup setup,
+            PortCounts counts,
+            Caller caller,
+            LogLimiter logLimiter) {
+        channel = caller.channel();
+        this.setup = setup;
+        this.counts = counts;
         this.plugin = plugin;
         this.caller = caller;
         this.logLimiter = logLimiter;
-        tls = setup.tls();
         sessions = new Sessions(setup.node(), caller);
     }
 
@@ -102,11 +123,34 @@ final class PluginConnection extends ChannelDuplexHandler implements ClientConne
             timer.cancel(false);
         }
         reportWritten(true);
-        if (queues != null) {
-            queues.abandon();
+        if (reader != null) {
+            reader.onClosed();
         }
         caller.memory().close();
         sessions.close();
+        (queues == null ? CompletableFuture.completedStage(null) : queues.abandon())
+                .thenRun(this::finish);
+    }
+
+    private void finish() {
+        if (reader != null) {
+            reader.intake.close();
+        }
+        finished.complete(null);
+    }
+
+    /** Completes when the socket has closed, and the client's sends are stored. Thread-safe. */
+    CompletableFuture<Void> finished() {
+        return finished;
+    }
+
+    /** Thread-safe. */
+    boolean isOpen() {
+        return channel.isOpen();
+    }
+
+    int readBytesMax() {
+        return reader == null ? Integer.MAX_VALUE : reader.intake.readBytesMax();
     }
 
     private void reportWritten(boolean isLast) {
@@ -131,7 +175,7 @@ final class PluginConnection extends ChannelDuplexHandler implements ClientConne
             listener = Objects.requireNonNull(plugin.provider().accept(this));
         } catch (RuntimeException | LinkageError e) {
             LOG.debug("The plugin failed to accept a connection", e);
-            reject("the plugin failed: " + e);
+            reject(CloseReason.VIOLATION, "the plugin failed: " + e);
             return;
         }
         if (isDraining) {
@@ -146,9 +190,46 @@ final class PluginConnection extends ChannelDuplexHandler implements ClientConne
         caller.meter().countReceived(bytes instanceof ByteBuf buffer ? buffer.readableBytes() : 0);
         if (isRejected || listener == null) {
             ReferenceCountUtil.release(bytes);
+        } else if (reader != null) {
+            reader.onRead((ByteBuf) bytes);
         } else {
             from.fireChannelRead(bytes);
         }
+    }
+
+    /** A write has failed, so the client has gone. What it has sent is still read and stored. */
+    @Override
+    public void userEventTriggered(ChannelHandlerContext from, Object event) {
+        if (!(event instanceof ChannelOutputShutdownEvent) || reader == null) {
+            from.fireUserEventTriggered(event);
+        } else if (queues == null) {
+            abort();
+        } else {
+            if (reader.intake.isPaused() && !queues.isLeaving()) {
+                reportDropped("It left while it was paused, so its last sends may be lost", 0);
+            }
+            queues.finishSends();
+        }
+    }
+
+    @Override
+    public void read(ChannelHandlerContext from) {
+        if (reader == null || !reader.intake.isPaused()) {
+            from.read();
+        }
+    }
+
+    /** Counts the closes of a plugin, except after a client has said goodbye. */
+    @Override
+    public void close(ChannelHandlerContext from, ChannelPromise promise) {
+        if (queues != null && queues.isLost()) {
+            countClose(CloseReason.MASTER);
+        } else if (isDraining) {
+            countClose(CloseReason.STOP);
+        } else if (reader != null && (queues == null || !queues.isLeaving())) {
+            countClose(isLoginRefused ? CloseReason.ACCESS : CloseReason.VIOLATION);
+        }
+        from.close(promise);
     }
 
     @Override
@@ -159,8 +240,9 @@ final class PluginConnection extends ChannelDuplexHandler implements ClientConne
             return;
         }
         caller.meter().countSent(length);
-        addUnsent(length);
-        from.write(message, promise.unvoid().addListener(_ -> addUnsent(-length)));
+        LongConsumer account = reader == null ? this::addUnsent : reader::addUnsent;
+        account.accept(length);
+        from.write(message, promise.unvoid().addListener(_ -> account.accept(-length)));
     }
 
     private void addUnsent(long delta) {
@@ -174,7 +256,7 @@ final class PluginConnection extends ChannelDuplexHandler implements ClientConne
             LOG.debug("connection from {} failed: {}", caller.address(), cause.toString());
             abort();
         } else {
-            reject(cause.toString());
+            reject(CloseReason.VIOLATION, cause.toString());
         }
     }
 
@@ -183,7 +265,9 @@ final class PluginConnection extends ChannelDuplexHandler implements ClientConne
         if (checkAccess()) {
             String timeout = timeout(nowNs);
             if (!timeout.isEmpty()) {
-                reject(timeout);
+                reject(CloseReason.VIOLATION, timeout);
+            } else if (reader != null && channel.isOpen()) {
+                checkReader(reader);
             }
         }
         if (channel.isOpen()) {
@@ -203,14 +287,32 @@ final class PluginConnection extends ChannelDuplexHandler implements ClientConne
         }
     }
 
+    private void checkReader(PacedReader paced) {
+        paced.tick();
+        String silence = paced.silence();
+        String stall = paced.stall();
+        if (!silence.isEmpty()) {
+            countClose(CloseReason.SILENT);
+            if (queueListener != null) {
+                queueListener.onLost(silence);
+            }
+            reject(CloseReason.SILENT, silence);
+        } else if (!stall.isEmpty()) {
+            reject(CloseReason.VIOLATION, stall);
+        }
+    }
+
     private boolean checkAccess() {
         String lostAccess = sessions.certificate().recheck();
-        if (isPlaintext && tls.isEnforced()) {
-            reject("it uses plaintext, and TLS is enforced");
+        if (isPlaintext && setup.tls().isEnforced()) {
+            reject(CloseReason.ACCESS, "it uses plaintext, and TLS is enforced");
         } else if (!lostAccess.isEmpty()) {
-            reject(lostAccess);
+            reject(CloseReason.ACCESS, lostAccess);
         } else if (sessions.hasRevokedUser()) {
-            reject("its client user was deleted or has a new key, or access control was turned on");
+            reject(
+                    CloseReason.ACCESS,
+                    "its client user was deleted or has a new key, or access control was turned"
+                            + " on");
         }
         return !isRejected;
     }
@@ -222,6 +324,9 @@ final class PluginConnection extends ChannelDuplexHandler implements ClientConne
                     ? "it has not begun within " + HANDSHAKE_MS + " ms"
                     : "";
         }
+        if (queues != null) {
+            return "";
+        }
         long stallMs = caller.memory().isResponseMemoryScarce() ? SCARCE_STALL_MS : STALL_MS;
         if (responses.isStalled(nowNs, stallMs) || unsent.isStalled(nowNs, stallMs)) {
             return "it has read nothing for " + stallMs + " ms";
@@ -229,21 +334,48 @@ final class PluginConnection extends ChannelDuplexHandler implements ClientConne
         if (responses.bytes() + unsent.bytes() > UNREAD_BYTES_MAX) {
             return "more than " + UNREAD_BYTES_MAX + " bytes of responses are unread";
         }
-        if (requests.isStalled(nowNs, STALL_MS)
-                && (queues == null || channel.config().isAutoRead())) {
+        if (requests.isStalled(nowNs, STALL_MS)) {
             return "it has completed no request for " + STALL_MS + " ms";
         }
-        return queues == null && nowNs - readNs > TimeUnit.MILLISECONDS.toNanos(IDLE_MS)
+        return nowNs - readNs > TimeUnit.MILLISECONDS.toNanos(IDLE_MS)
                 ? "nothing received for " + IDLE_MS + " ms"
                 : "";
     }
 
     /** Logs the reason and closes the connection. */
-    void reject(String reason) {
+    void reject(CloseReason reason, String detail) {
         if (!isRejected && channel.isOpen() && logLimiter.permits()) {
-            LOG.warn("connection from {} closed: {}", caller.address(), reason);
+            LOG.warn("connection from {} closed: {}", caller.address(), detail);
         }
+        abort(reason);
+    }
+
+    private void abort(CloseReason reason) {
+        countClose(reason);
         abort();
+    }
+
+    private void countClose(CloseReason reason) {
+        if (channel.isOpen() && !isCloseCounted) {
+            isCloseCounted = true;
+            counts.countClose(reason);
+        }
+    }
+
+    private void reportDropped(String reason, long sends) {
+        Sessions.Summary client = Objects.requireNonNull(queues).summarize();
+        String description =
+                "Sends of the client at %s:%d%s%s were dropped. %s"
+                        .formatted(
+                                caller.address().getAddress().getHostAddress(),
+                                caller.address().getPort(),
+                                client.user().isEmpty() ? "" : ", user " + client.user(),
+                                client.clientId().isEmpty() ? "" : ", id " + client.clientId(),
+                                reason);
+        counts.countDropped(sends, description);
+        if (logLimiter.permits()) {
+            LOG.warn("{}", description.replaceAll("\\p{Cntrl}", " "));
+        }
     }
 
     /** Closes the socket without asking the plugin's handlers, which could delay that. */
@@ -258,14 +390,25 @@ final class PluginConnection extends ChannelDuplexHandler implements ClientConne
     /**
      * Asks the client to leave, and closes the connection if it has not after a while. Thread-safe.
      */
-    ChannelFuture drain() {
+    void drain() {
         caller.loop()
                 .execute(() -> {
                     isDraining = true;
-                    caller.loop().schedule(this::abort, DRAIN_MS, TimeUnit.MILLISECONDS);
+                    caller.loop()
+                            .schedule(
+                                    () -> abort(CloseReason.STOP), DRAIN_MS, TimeUnit.MILLISECONDS);
+                    caller.loop().schedule(this::giveUpSends, LINGER_MS, TimeUnit.MILLISECONDS);
+                    if (queues != null) {
+                        queues.finishSends();
+                    }
                     notifyDrain();
                 });
-        return channel.closeFuture();
+    }
+
+    private void giveUpSends() {
+        if (queues != null) {
+            queues.abort("the node or its plugin stopped");
+        }
     }
 
     private void notifyDrain() {
@@ -306,7 +449,7 @@ final class PluginConnection extends ChannelDuplexHandler implements ClientConne
 
     /** Closes the connection for an operator. Thread-safe. */
     void disconnect() {
-        caller.loop().execute(this::abort);
+        caller.loop().execute(() -> abort(CloseReason.OPERATOR));
     }
 
     @Override
@@ -336,6 +479,16 @@ final class PluginConnection extends ChannelDuplexHandler implements ClientConne
     }
 
     @Override
+    public <T> FrameReader readFrames(Class<T> type, Consumer<T> decoder) {
+        if (type != ByteBuf.class) {
+            throw new IllegalArgumentException(
+                    "The buffer is the node's io.netty.buffer.ByteBuf, not " + type.getName());
+        }
+        reader = new PacedReader(channel, setup.memory(), in -> decoder.accept(type.cast(in)));
+        return reader;
+    }
+
+    @Override
     public Executor executor() {
         return caller.loop();
     }
@@ -348,10 +501,36 @@ final class PluginConnection extends ChannelDuplexHandler implements ClientConne
     @Override
     public QueueConnection queues(
             QueueLogin login, @Nullable RequestSignature signature, QueueListener events) {
-        queues = new Queues(sessions.logIn(signature), login, events);
-        // A consumer may be silent for days.
-        channel.config().setOption(ChannelOption.SO_KEEPALIVE, true);
+        MasterAccess access;
+        try {
+            access = sessions.logIn(signature);
+        } catch (ProtocolException e) {
+            isLoginRefused = true;
+            throw e;
+        }
+        if (reader == null) {
+            readFrames(ByteBuf.class, this::passDown);
+        }
+        PacedReader paced = Objects.requireNonNull(reader);
+        paced.outflow.open();
+        queueListener = events;
+        queues =
+                new Queues(
+                        access,
+                        login,
+                        events,
+                        new QueueContext(
+                                paced.intake,
+                                paced.outflow,
+                                setup.features(),
+                                this::reportDropped));
         return queues;
+    }
+
+    private void passDown(ByteBuf bytes) {
+        if (bytes.isReadable() && Objects.requireNonNull(reader).mayDecode(0)) {
+            Objects.requireNonNull(context).fireChannelRead(bytes.readBytes(bytes.readableBytes()));
+        }
     }
 
     @Override
@@ -365,7 +544,11 @@ final class PluginConnection extends ChannelDuplexHandler implements ClientConne
 
     @Override
     public void addResponseBytes(long delta) {
-        responses.add(delta);
-        caller.memory().addResponseBytes(delta);
+        if (reader == null) {
+            responses.add(delta);
+            caller.memory().addResponseBytes(delta);
+        } else {
+            reader.outflow.addHeldByPlugin(delta);
+        }
     }
 }

@@ -1,10 +1,8 @@
 package io.waystation.gateway.port;
 
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
-import io.waystation.gateway.session.CallCounts;
 import io.waystation.gateway.session.Caller;
 import io.waystation.wire.net.ConnectionMeter;
 import io.waystation.wire.net.IoThreads;
@@ -36,13 +34,16 @@ final class PluginServer {
     private final String name;
     private final Plugin plugin;
     private final PortSetup setup;
-    private final CallCounts counts;
+    private final PortCounts counts;
     private final IoThreads threads;
     private final LogLimiter logLimiter = new LogLimiter();
+
+    /** The open connections, and closed ones whose sends still wait for room. */
     private final Set<PluginConnection> connections = ConcurrentHashMap.newKeySet();
+
     private final CompletableFuture<Boolean> stopped = new CompletableFuture<>();
 
-    PluginServer(String name, Plugin plugin, PortSetup setup, CallCounts counts) {
+    PluginServer(String name, Plugin plugin, PortSetup setup, PortCounts counts) {
         this.name = name;
         this.plugin = plugin;
         this.setup = setup;
@@ -55,11 +56,11 @@ final class PluginServer {
     }
 
     int connections() {
-        return connections.size();
+        return (int) open().count();
     }
 
     Stream<PluginConnection> open() {
-        return connections.stream();
+        return connections.stream().filter(PluginConnection::isOpen);
     }
 
     /** Takes over an accepted channel. Must not be called after {@link #stop}. */
@@ -74,18 +75,19 @@ final class PluginServer {
                         loop,
                         channel,
                         new MemoryShare(setup.budget()),
-                        counts,
+                        counts.calls,
                         new ConnectionMeter());
         PluginConnection connection =
-                new PluginConnection(channel, plugin, setup, caller, logLimiter);
+                new PluginConnection(plugin, setup, counts, caller, logLimiter);
         channel.config().setOption(ChannelOption.TCP_NODELAY, true);
+        channel.config().setRecvByteBufAllocator(new LimitedReads(connection::readBytesMax));
         channel.pipeline()
                 .addLast(
                         new ProxyHeader(setup.node().access()::isTrustedProxy),
                         new Handshake(setup.tls(), plugin.applicationProtocols(), connection),
                         connection);
         connections.add(connection);
-        channel.closeFuture().addListener(_ -> connections.remove(connection));
+        connection.finished().thenRun(() -> connections.remove(connection));
         loop.register(channel);
     }
 
@@ -96,23 +98,28 @@ final class PluginServer {
                 .name("protocol-" + name + "-stop")
                 .start(() -> {
                     try {
-                        List<ChannelFuture> closing =
-                                connections.stream().map(PluginConnection::drain).toList();
-                        long deadlineNs =
-                                System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(STOP_MS);
-                        if (!closing.stream()
-                                .allMatch(each ->
-                                        each.awaitUninterruptibly(
-                                                deadlineNs - System.nanoTime(),
-                                                TimeUnit.NANOSECONDS))) {
-                            LOG.warn("The plugin of protocol {} blocks its threads", name);
-                        }
+                        drain();
                         threads.close();
                         whenStopped.run();
                     } finally {
                         stopped.complete(true);
                     }
                 });
+    }
+
+    private void drain() {
+        List<PluginConnection> draining = List.copyOf(connections);
+        draining.forEach(PluginConnection::drain);
+        CompletableFuture.allOf(
+                        draining.stream()
+                                .map(PluginConnection::finished)
+                                .toArray(CompletableFuture<?>[]::new))
+                .orTimeout(STOP_MS, TimeUnit.MILLISECONDS)
+                .exceptionally(_ -> {
+                    LOG.warn("The plugin of protocol {} blocks its threads", name);
+                    return null;
+                })
+                .join();
     }
 
     /** Waits for the end of {@link #stop}, whose steps all have timeouts. */

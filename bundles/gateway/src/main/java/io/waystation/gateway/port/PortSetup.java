@@ -1,6 +1,7 @@
 package io.waystation.gateway.port;
 
 import io.netty.channel.EventLoop;
+import io.waystation.gateway.memory.QueueMemory;
 import io.waystation.gateway.session.NodeView;
 import io.waystation.spi.access.ClientProtocols;
 import io.waystation.spi.cluster.ClusterFeatures;
@@ -15,6 +16,7 @@ public record PortSetup(
         NodeView node,
         PortTls tls,
         MemoryBudget budget,
+        QueueMemory memory,
         EventLoop acceptor,
         PortChoice choice,
         ClientProtocols protocols,

@@ -1,7 +1,6 @@
 package io.waystation.gateway.port;
 
 import io.netty.channel.Channel;
-import io.waystation.gateway.session.CallCounts;
 import io.waystation.spi.access.ClientPort;
 import io.waystation.spi.access.ClientPort.State;
 import io.waystation.spi.alarm.ReplicaAlarm;
@@ -22,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * The listening socket of one protocol, which follows the installed plugins and the operator's
@@ -39,7 +39,7 @@ final class ProtocolPort {
     private final String name;
     private final PortSetup setup;
     private final Runnable onConnection;
-    private final CallCounts counts = new CallCounts();
+    private final PortCounts counts;
 
     // The following fields are guarded by this.
 
@@ -65,6 +65,7 @@ final class ProtocolPort {
         this.name = name;
         this.setup = setup;
         this.onConnection = onConnection;
+        counts = new PortCounts(name);
     }
 
     synchronized void add(Plugin plugin) {
@@ -220,7 +221,11 @@ final class ProtocolPort {
                 obstacle(), bindFailure.isEmpty() ? State.STARTING : State.FAILED);
     }
 
-    synchronized Optional<ReplicaAlarm> alarm() {
+    Stream<ReplicaAlarm> alarms() {
+        return Stream.concat(socketAlarm().stream(), counts.alarm().stream());
+    }
+
+    private synchronized Optional<ReplicaAlarm> socketAlarm() {
         return bindFailure.isEmpty()
                 ? SharedLimit.ofConnections("protocol " + name, PluginServer.CONNECTIONS_MAX)
                         .alarm(connections())
@@ -228,7 +233,7 @@ final class ProtocolPort {
     }
 
     synchronized List<PluginMetric> metrics() {
-        List<PluginMetric> all = counts.metrics(name);
+        List<PluginMetric> all = counts.metrics();
         all.add(
                 new PluginMetric(
                         "protocol_connections",

@@ -20,6 +20,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 
 /** The ports of all protocol plugins of a node. Thread-safe. */
 public final class ProtocolPorts implements OpenConnections, AutoCloseable {
@@ -113,12 +114,12 @@ public final class ProtocolPorts implements OpenConnections, AutoCloseable {
         return found.isPresent();
     }
 
-    /**
-     * Returns an alarm for each port that cannot be opened, or has nearly its maximum of
-     * connections.
-     */
+    /** Returns the alarms of all ports, and of the memory that they share. */
     public List<ReplicaAlarm> alarms() {
-        return ports.values().stream().flatMap(port -> port.alarm().stream()).toList();
+        return Stream.concat(
+                        ports.values().stream().flatMap(ProtocolPort::alarms),
+                        setup.memory().alarm().stream())
+                .toList();
     }
 
     public List<PluginMetric> metrics() {

@@ -1,10 +1,11 @@
 package io.waystation.gateway.queue;
 
+import io.waystation.gateway.memory.Outflow;
 import io.waystation.gateway.session.Caller;
+import io.waystation.spi.cluster.ClusterFeatures;
+import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.protocol.queue.QueueException;
 import io.waystation.wire.WireException;
-import io.waystation.wire.jms.JmsError;
-import io.waystation.wire.jms.JmsField;
 import io.waystation.wire.jms.JmsFields;
 import io.waystation.wire.jms.JmsOperation;
 
@@ -14,7 +15,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
+import java.util.function.LongFunction;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -23,13 +25,16 @@ import java.util.function.Supplier;
  */
 @SuppressWarnings("FutureReturnValueIgnored")
 final class Calls {
-    private static final long PAUSE_BYTES = 8 << 20;
     private static final long HELD_BYTES_MAX = 2 << 20;
     private static final long BLOCKED_PAUSE_MS_MIN = 10;
     private static final long BLOCKED_PAUSE_MS_MAX = 500;
 
     final HomeLink link;
     final Caller caller;
+    final Outflow outflow;
+    final Parking parking;
+    final boolean hasVendorSyntax;
+    private final ClusterFeatures features;
     private final List<Runnable> onIdle = new ArrayList<>();
 
     /**
@@ -37,40 +42,40 @@ final class Calls {
      */
     private long lastNumber = ThreadLocalRandom.current().nextLong(1L << 62);
 
-    private long unconfirmedBytes;
-    private long chargedBytes;
     private long heldBytes;
     private int unfinished;
+    private boolean isLeaving;
     private boolean isAbandoned;
 
-    Calls(HomeLink link, Caller caller) {
+    Calls(HomeLink link, Caller caller, QueueContext context, boolean hasVendorSyntax) {
         this.link = link;
         this.caller = caller;
+        this.hasVendorSyntax = hasVendorSyntax;
+        outflow = context.outflow();
+        parking = new Parking(context.intake());
+        features = context.features();
+    }
+
+    boolean mayShareUploads() {
+        return features.isEnabled(FeatureLevel.V7);
     }
 
     long nextNumber() {
         return ++lastNumber;
     }
 
-    /**
-     * Makes a call of the SPI, and counts it. The result never completes after the client has gone.
-     */
+    /** Makes a call of the SPI, and counts it. */
     <T> CompletionStage<T> run(String operation, Supplier<CompletableFuture<T>> call) {
         caller.counts().called(operation);
         caller.meter().countRequest();
         CompletableFuture<T> result = new CompletableFuture<>();
         start(call)
                 .whenComplete((value, thrown) -> {
-                    QueueException refusal = thrown == null ? null : Refusals.of(thrown);
-                    if (refusal != null) {
-                        caller.counts().failed(Refusals.labelOf(refusal));
-                    }
-                    if (isAbandoned) {
-                        return;
-                    }
-                    if (refusal == null) {
+                    if (thrown == null) {
                         result.complete(value);
                     } else {
+                        QueueException refusal = Refusals.of(thrown);
+                        caller.counts().failed(Refusals.labelOf(refusal));
                         result.completeExceptionally(refusal);
                     }
                 });
@@ -85,7 +90,7 @@ final class Calls {
 
     /** Keeps the connection from ending before a call has. */
     <T> CompletableFuture<T> finishFirst(CompletableFuture<T> call) {
-        unfinished++;
+        begin();
         CompletableFuture<T> reported = new CompletableFuture<>();
         call.whenComplete((value, thrown) -> {
             if (thrown == null) {
@@ -93,13 +98,22 @@ final class Calls {
             } else {
                 reported.completeExceptionally(thrown);
             }
-            if (--unfinished == 0 && !onIdle.isEmpty()) {
-                List<Runnable> due = List.copyOf(onIdle);
-                onIdle.clear();
-                due.forEach(Runnable::run);
-            }
+            end();
         });
         return reported;
+    }
+
+    /** Keeps the connection from ending before a call of {@link #end}. */
+    void begin() {
+        unfinished++;
+    }
+
+    void end() {
+        if (--unfinished == 0 && !onIdle.isEmpty()) {
+            List<Runnable> due = List.copyOf(onIdle);
+            onIdle.clear();
+            due.forEach(this::whenIdle);
+        }
     }
 
     void whenIdle(Runnable action) {
@@ -111,37 +125,33 @@ final class Calls {
     }
 
     /**
-     * Repeats a request with messages while a destination makes it wait, unless it is no longer
-     * wanted.
+     * Repeats a request with messages, with growing pauses.
+     *
+     * @param attempt receives how many milliseconds the request has waited
+     * @param waitsAfter whether a refusal is followed by another attempt
      */
-    CompletableFuture<JmsFields> callBlocking(
-            JmsOperation operation, JmsFields fields, BooleanSupplier isWanted) {
+    CompletableFuture<JmsFields> repeat(
+            LongFunction<CompletableFuture<JmsFields>> attempt, Predicate<Throwable> waitsAfter) {
         CompletableFuture<JmsFields> result = new CompletableFuture<>();
-        attempt(operation, fields, isWanted, System.nanoTime(), result);
+        attempt(attempt, waitsAfter, System.nanoTime(), result);
         return result;
     }
 
     private void attempt(
-            JmsOperation operation,
-            JmsFields fields,
-            BooleanSupplier isWanted,
+            LongFunction<CompletableFuture<JmsFields>> attempt,
+            Predicate<Throwable> waitsAfter,
             long startNs,
             CompletableFuture<JmsFields> result) {
-        if (!isWanted.getAsBoolean()) {
-            result.completeExceptionally(
-                    JmsError.ROLLED_BACK.exception("The transaction was rolled back"));
-            return;
-        }
         long waitedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
-        link.call(operation, fields.with(JmsField.BLOCKED_MS, waitedMs))
+        start(() -> attempt.apply(waitedMs))
                 .whenComplete((response, thrown) -> {
                     if (thrown == null) {
                         result.complete(response);
-                    } else if (Refusals.is(JmsError.BLOCKED, thrown)) {
+                    } else if (waitsAfter.test(thrown)) {
                         link.after(
                                 Math.clamp(
                                         waitedMs / 10, BLOCKED_PAUSE_MS_MIN, BLOCKED_PAUSE_MS_MAX),
-                                () -> attempt(operation, fields, isWanted, startNs, result));
+                                () -> attempt(attempt, waitsAfter, startNs, result));
                     } else {
                         result.completeExceptionally(thrown);
                     }
@@ -168,25 +178,13 @@ final class Calls {
         }
     }
 
-    /**
-     * Accounts for messages that have been read already, and stops reading while there are too
-     * many.
-     */
-    void addUnconfirmed(long delta) {
-        unconfirmedBytes += delta;
-        if (isAbandoned) {
-            return;
-        }
-        if (caller.memory().reserveRequestBytes(unconfirmedBytes - chargedBytes)) {
-            chargedBytes = unconfirmedBytes;
-        }
-        boolean isShort = chargedBytes < unconfirmedBytes;
-        boolean isReading = caller.channel().config().isAutoRead();
-        if (isReading
-                ? isShort || unconfirmedBytes > PAUSE_BYTES
-                : !isShort && unconfirmedBytes <= PAUSE_BYTES / 2) {
-            caller.channel().config().setAutoRead(!isReading);
-        }
+    /** Returns whether the client will send nothing more, or its socket has closed. */
+    boolean isLeaving() {
+        return isLeaving || isAbandoned;
+    }
+
+    void noteLeaving() {
+        isLeaving = true;
     }
 
     boolean isAbandoned() {

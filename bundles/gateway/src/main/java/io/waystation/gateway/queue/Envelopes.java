@@ -24,6 +24,14 @@ import java.util.Map;
  * {@link WireException}. Stateless.
  */
 final class Envelopes {
+    /** A body as the broker stores it. */
+    @SuppressWarnings("ArrayRecordComponent")
+    record Body(int type, byte @Nullable [] bytes) {
+        Body {
+            checkBodyLength(bytes == null ? 0 : bytes.length);
+        }
+    }
+
     private Envelopes() {}
 
     static JmsAddress address(QueueAddress address) {
@@ -48,7 +56,8 @@ final class Envelopes {
                 address.name());
     }
 
-    static JmsFields encode(QueueMessage message, QueueAddress target, boolean hasVendorSyntax) {
+    static JmsFields encode(
+            QueueMessage message, Body body, QueueAddress target, boolean hasVendorSyntax) {
         QueueAddress replyTo = message.replyTo();
         QueueMessage.Original original = message.original();
         JmsFields envelope =
@@ -72,21 +81,23 @@ final class Envelopes {
         if (hasVendorSyntax && VendorSchedule.findIn(message.properties()::get) != null) {
             schedule(message, envelope);
         }
-        return switch (message.body()) {
-            case QueueBody.None _ -> envelope;
-            case QueueBody.Text body ->
-                    withBody(
-                            envelope,
+        return envelope.with(JmsField.BODY_TYPE, unless(JmsBodyType.NONE, body.type))
+                .with(JmsField.BODY, body.bytes);
+    }
+
+    static Body encode(QueueBody given) {
+        return switch (given) {
+            case QueueBody.None _ -> new Body(JmsBodyType.NONE, null);
+            case QueueBody.Text(String text) ->
+                    new Body(
                             JmsBodyType.TEXT,
-                            body.text() == null
-                                    ? null
-                                    : body.text().getBytes(StandardCharsets.UTF_8));
-            case QueueBody.Bytes body -> withBody(envelope, JmsBodyType.BYTES, body.bytes());
+                            text == null ? null : text.getBytes(StandardCharsets.UTF_8));
+            case QueueBody.Bytes body -> new Body(JmsBodyType.BYTES, body.bytes());
             case QueueBody.Entries body ->
-                    withBody(envelope, JmsBodyType.MAP, JmsValues.encodeMap(body.entries()));
+                    new Body(JmsBodyType.MAP, JmsValues.encodeMap(body.entries()));
             case QueueBody.Values body ->
-                    withBody(envelope, JmsBodyType.STREAM, JmsValues.encodeList(body.values()));
-            case QueueBody.Serialized body -> withBody(envelope, JmsBodyType.OBJECT, body.bytes());
+                    new Body(JmsBodyType.STREAM, JmsValues.encodeList(body.values()));
+            case QueueBody.Serialized body -> new Body(JmsBodyType.OBJECT, body.bytes());
         };
     }
 
@@ -135,11 +146,6 @@ final class Envelopes {
             envelope.with(
                     JmsField.DELIVERY_TIME, Math.max(message.deliveryTimeMs(), nowMs + delayMs));
         }
-    }
-
-    private static JmsFields withBody(JmsFields envelope, int type, byte @Nullable [] body) {
-        checkBodyLength(body == null ? 0 : body.length);
-        return envelope.with(JmsField.BODY_TYPE, type).with(JmsField.BODY, body);
     }
 
     private static QueueBody body(JmsFields envelope) {

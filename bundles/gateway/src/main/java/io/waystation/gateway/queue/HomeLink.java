@@ -31,7 +31,6 @@ import java.util.concurrent.TimeUnit;
 final class HomeLink {
     private static final long TICK_MS = 250;
     private static final long RETRY_MS = 50;
-    private static final long MEMORY_POLL_MS = 10;
     private static final long HEARTBEAT_MS = 2_000;
 
     /** After this silence, the master gives the connection up, and the link the master. */
@@ -45,6 +44,9 @@ final class HomeLink {
 
     /** Completes with the response to the first {@code CONNECT}. */
     final CompletableFuture<JmsFields> opened = new CompletableFuture<>();
+
+    /** Completes when the link has closed its socket for good. */
+    final CompletableFuture<Void> ended = new CompletableFuture<>();
 
     private final MasterAccess access;
     private final EventLoop loop;
@@ -67,14 +69,14 @@ final class HomeLink {
     private long heartbeatNs = heardNs;
     private String problem = "no master is known";
     private boolean isRewinding;
-    private boolean isPaused;
-    private boolean hasEnded;
 
     interface Events {
         /** Called for each new socket, on which no consumer has credit. */
         void onConnected();
 
         void onPush(JmsFields item);
+
+        void onHeartbeat(CompletableFuture<?> response);
 
         void onLost(String reason);
     }
@@ -142,10 +144,10 @@ final class HomeLink {
 
     /** Runs an action after a pause, unless the link has ended by then. */
     void after(long delayMs, Runnable action) {
-        if (!hasEnded && !loop.isShuttingDown()) {
+        if (!ended.isDone() && !loop.isShuttingDown()) {
             loop.schedule(
                     () -> {
-                        if (!hasEnded) {
+                        if (!ended.isDone()) {
                             action.run();
                         }
                     },
@@ -158,40 +160,14 @@ final class HomeLink {
         return socket != null;
     }
 
-    /** Stops reading from the master while the client has too many unread messages. */
-    void throttle() {
-        if (socket != null && !isPaused && !access.caller().memory().hasResponseRoom()) {
-            isPaused = true;
-            socket.pauseReading();
-            resumeLater(socket);
-        }
-    }
-
-    private void resumeLater(RemotingChannel paused) {
-        after(
-                MEMORY_POLL_MS,
-                () -> {
-                    if (paused != socket) {
-                        return;
-                    }
-                    heardNs = System.nanoTime();
-                    if (access.caller().memory().hasResponseRoom()) {
-                        isPaused = false;
-                        paused.resumeReading();
-                    } else {
-                        resumeLater(paused);
-                    }
-                });
-    }
-
     /** Closes the socket for good. Unanswered requests never complete. */
     void end() {
-        hasEnded = true;
         detach("the connection has ended");
+        ended.complete(null);
     }
 
     private void tick() {
-        if (hasEnded) {
+        if (ended.isDone()) {
             return;
         }
         long nowNs = System.nanoTime();
@@ -216,7 +192,7 @@ final class HomeLink {
         } else if (socket != null
                 && nowNs - heartbeatNs > TimeUnit.MILLISECONDS.toNanos(HEARTBEAT_MS)) {
             heartbeatNs = nowNs;
-            call(JmsOperation.HEARTBEAT, new JmsFields());
+            events.onHeartbeat(call(JmsOperation.HEARTBEAT, new JmsFields()));
         }
         after(socket == null ? RETRY_MS : TICK_MS, this::tick);
     }
@@ -335,7 +311,6 @@ final class HomeLink {
             lastDeliveryId = item.get(JmsField.DELIVERY_ID, lastDeliveryId);
             events.onPush(item);
         }
-        throttle();
     }
 
     private void detachIfCurrent(RemotingChannel channel, String reason) {
@@ -351,7 +326,6 @@ final class HomeLink {
         master = null;
         opening = null;
         socket = null;
-        isPaused = false;
         isRewinding = true;
         requests.rewind();
         isRewinding = false;

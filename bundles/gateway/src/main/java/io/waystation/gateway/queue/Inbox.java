@@ -15,8 +15,6 @@ import java.util.function.Supplier;
  */
 @SuppressWarnings("FutureReturnValueIgnored")
 final class Inbox {
-    private static final long MEMORY_POLL_MS = 50;
-
     private final Calls calls;
     private final Deque<Runnable> waiting = new ArrayDeque<>();
     private boolean isBusy;
@@ -27,8 +25,15 @@ final class Inbox {
 
     /** Runs a step after the earlier ones. */
     void add(Runnable step) {
-        waiting.add(step);
-        proceed();
+        if (!calls.isAbandoned()) {
+            waiting.add(step);
+            proceed();
+        }
+    }
+
+    /** Forgets the steps, because the client has gone. */
+    void clear() {
+        waiting.clear();
     }
 
     /** Holds the later steps back until the running step's fetch has completed. */
@@ -38,44 +43,25 @@ final class Inbox {
             fetch.whenComplete((_, _) -> {
                 isBusy = false;
                 proceed();
-                calls.link.throttle();
             });
         }
     }
 
     /**
-     * Completes an envelope with its chunked body, if it has one.
+     * Waits until the client has room for a message, and adds its chunked body, if it has one.
      *
      * @param source the fields that identify the message in a {@code READ_CHUNK}
      */
     CompletableFuture<JmsFields> withBody(JmsFields envelope, Supplier<JmsFields> source) {
         int length = envelope.get(JmsField.BODY_LENGTH, 0);
-        if (length == 0) {
-            return CompletableFuture.completedFuture(envelope);
-        }
         Envelopes.checkBodyLength(length);
-        CompletableFuture<Void> reserved = new CompletableFuture<>();
-        reserve(length, reserved);
-        return reserved.thenCompose(_ -> read(source.get(), 0, new byte[length], 0))
-                .whenComplete((_, _) -> release(length))
-                .thenApply(body -> envelope.with(JmsField.BODY, body));
-    }
-
-    private void reserve(int bytes, CompletableFuture<Void> reserved) {
-        if (calls.isAbandoned()) {
-            return;
-        }
-        if (calls.caller.memory().reserveRequestBytes(bytes)) {
-            reserved.complete(null);
-        } else {
-            calls.link.after(MEMORY_POLL_MS, () -> reserve(bytes, reserved));
-        }
-    }
-
-    private void release(int bytes) {
-        if (!calls.isAbandoned()) {
-            calls.caller.memory().reserveRequestBytes(-bytes);
-        }
+        return calls.outflow.whenRoom(
+                length,
+                () ->
+                        length == 0
+                                ? CompletableFuture.completedFuture(envelope)
+                                : read(source.get(), 0, new byte[length], 0)
+                                        .thenApply(body -> envelope.with(JmsField.BODY, body)));
     }
 
     private CompletableFuture<byte[]> read(JmsFields source, int index, byte[] body, int filled) {
@@ -92,7 +78,7 @@ final class Inbox {
     }
 
     private void proceed() {
-        while (!isBusy && !waiting.isEmpty() && !calls.isAbandoned()) {
+        while (!isBusy && !waiting.isEmpty()) {
             waiting.remove().run();
         }
     }

@@ -8,6 +8,7 @@ import io.waystation.spi.protocol.queue.QueueAddress;
 import io.waystation.spi.protocol.queue.QueueBranches;
 import io.waystation.spi.protocol.queue.QueueConnection;
 import io.waystation.spi.protocol.queue.QueueConsumer;
+import io.waystation.spi.protocol.queue.QueueException;
 import io.waystation.spi.protocol.queue.QueueListener;
 import io.waystation.spi.protocol.queue.QueueLogin;
 import io.waystation.spi.protocol.queue.QueueSender;
@@ -36,24 +37,27 @@ import java.util.concurrent.ThreadLocalRandom;
 /** One client's connection to the queues. Confined to the thread of the client's connection. */
 @SuppressWarnings("FutureReturnValueIgnored")
 public final class Queues implements QueueConnection {
-    private static final long LINGER_MS = 10_000;
-
     private final QueueLogin login;
     private final String user;
     private final QueueListener listener;
+    private final QueueContext context;
     private final Calls calls;
+    private final Sequencer sequencer;
     private final Inbox inbox;
     private final Settlements settlements;
     private final Temporaries temporaries;
     private final CompletionStage<String> opened;
     private final Map<Long, Receiver> receivers = new HashMap<>();
     private String clientId = "";
+    private boolean isLost;
 
     /** Completes with {@link #close}; null before that is called. */
     private @Nullable CompletableFuture<Void> closed;
 
     /** Starts to connect to the master of the home group. */
-    public Queues(MasterAccess access, QueueLogin login, QueueListener listener) {
+    public Queues(
+            MasterAccess access, QueueLogin login, QueueListener listener, QueueContext context) {
+        this.context = context;
         this.login = login;
         this.listener = listener;
         user = access.user();
@@ -64,7 +68,9 @@ public final class Queues implements QueueConnection {
                                 JmsField.HOLDER,
                                 ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE))
                         .with(JmsField.REDELIVERS, login.redelivers());
-        calls = new Calls(new HomeLink(access, connect, new LinkEvents()), access.caller());
+        HomeLink link = new HomeLink(access, connect, new LinkEvents());
+        calls = new Calls(link, access.caller(), context, login.hasVendorSyntax());
+        sequencer = new Sequencer(calls);
         inbox = new Inbox(calls);
         settlements = new Settlements(calls);
         temporaries = new Temporaries(calls, listener);
@@ -135,20 +141,37 @@ public final class Queues implements QueueConnection {
     @Override
     public QueueSender sender(long number) {
         long stream = Math.floorMod(number, SENDERS);
-        SendLine line = new SendLine(calls, () -> new JmsFields().with(JmsField.STREAM, stream));
-        return (messages, token) ->
-                calls.run(
-                        "send",
-                        () -> {
-                            Send send = Send.of(messages, login.hasVendorSyntax(), calls);
-                            send.token = token;
-                            return line.add(send);
-                        });
+        return new SendLine(
+                sequencer, calls, () -> new JmsFields().with(JmsField.STREAM, stream), false);
+    }
+
+    @Override
+    public QueueSender strictSender() {
+        return new SendLine(
+                sequencer, calls, () -> new JmsFields().with(JmsField.STREAM, 0L), true);
+    }
+
+    @Override
+    public long sendWindowBytes() {
+        return context.intake().sendWindowBytes();
+    }
+
+    @Override
+    public CompletionStage<Void> finishSends() {
+        CompletableFuture<Void> finished = new CompletableFuture<>();
+        calls.noteLeaving();
+        calls.whenIdle(() -> finished.complete(null));
+        return finished;
+    }
+
+    @Override
+    public void reportDropped(QueueException refusal) {
+        context.onDropped().accept(String.valueOf(refusal.getMessage()), 1);
     }
 
     @Override
     public QueueTransaction begin() {
-        return new Transaction(calls, login.hasVendorSyntax());
+        return new Transaction(calls, () -> calls.isAbandoned() && sequencer.isIdle());
     }
 
     @Override
@@ -160,19 +183,21 @@ public final class Queues implements QueueConnection {
     public QueueConsumer consume(ConsumerRequest request, QueueConsumer.Listener events) {
         Receiver receiver =
                 new Receiver(
-                        calls,
-                        inbox,
-                        settlements,
-                        () -> fieldsOf(request),
-                        events,
-                        receivers::remove);
+                        calls, inbox, settlements, () -> fieldsOf(request), events, this::forget);
         receivers.put(receiver.number, receiver);
+        calls.outflow.addConsumers(1);
         receiver.opened()
                 .exceptionally(_ -> {
-                    receivers.remove(receiver.number);
+                    forget(receiver.number);
                     return null;
                 });
         return receiver;
+    }
+
+    private void forget(long receiver) {
+        if (receivers.remove(receiver) != null) {
+            calls.outflow.addConsumers(-1);
+        }
     }
 
     private JmsFields fieldsOf(ConsumerRequest request) {
@@ -255,18 +280,46 @@ public final class Queues implements QueueConnection {
         return calls.run("close", () -> result);
     }
 
+    /** Returns whether the client has said that it is leaving, or the node has for it. */
+    public boolean isLeaving() {
+        return calls.isLeaving();
+    }
+
+    /** Returns whether the link to the master has been given up. */
+    public boolean isLost() {
+        return isLost;
+    }
+
     /**
      * Ends the link once the calls that the client has made are stored, because its socket has
-     * closed.
+     * closed. That takes as long as its sends wait for room.
      */
-    public void abandon() {
+    public CompletionStage<Void> abandon() {
         calls.abandon();
-        calls.link.after(LINGER_MS, calls.link::end);
-        if (closed == null && login.connectionId() == null) {
-            // Nobody can take over, so the master need not wait before it redelivers.
-            close();
-        } else if (closed == null) {
-            calls.whenIdle(calls.link::end);
+        inbox.clear();
+        calls.whenIdle(() -> {
+            if (login.connectionId() == null) {
+                // Nobody can take over, so the master need not wait before it redelivers.
+                close();
+            } else if (closed == null) {
+                calls.link.end();
+            }
+        });
+        return calls.link.ended;
+    }
+
+    /** Ends the link now, although sends may be unconfirmed. */
+    public void abort(String reason) {
+        if (!calls.link.ended.isDone()) {
+            reportUnconfirmed(reason);
+            calls.link.end();
+        }
+    }
+
+    private void reportUnconfirmed(String reason) {
+        long sends = sequencer.countUnheard();
+        if (sends > 0) {
+            context.onDropped().accept("They were still unconfirmed when " + reason, sends);
         }
     }
 
@@ -302,7 +355,14 @@ public final class Queues implements QueueConnection {
         }
 
         @Override
+        public void onHeartbeat(CompletableFuture<?> response) {
+            sequencer.blockIfPassedBy(response);
+        }
+
+        @Override
         public void onLost(String reason) {
+            isLost = true;
+            reportUnconfirmed(reason);
             if (!calls.isAbandoned()) {
                 listener.onLost(reason);
             }

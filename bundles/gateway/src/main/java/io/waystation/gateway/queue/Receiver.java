@@ -19,8 +19,6 @@ import java.util.function.Supplier;
  */
 @SuppressWarnings("FutureReturnValueIgnored")
 final class Receiver implements QueueConsumer {
-    private static final long WINDOW_BYTES = 2 << 20;
-
     final long number;
     private final Calls calls;
     private final Inbox inbox;
@@ -130,17 +128,22 @@ final class Receiver implements QueueConsumer {
     }
 
     void onPush(JmsFields item) {
-        int bytes = item.get(JmsField.MESSAGE).length;
+        int arrivedBytes = item.get(JmsField.MESSAGE).length;
+        long bytes = item.get(JmsField.BYTES, (long) arrivedBytes);
         credit--;
         bytesCredit -= bytes;
         inboxBytes += bytes;
+        calls.outflow.addArrived(arrivedBytes);
         inbox.add(() -> {
-            inboxBytes -= bytes;
             if (!isClosed) {
                 deliver(item);
-                if (credit > 0 && bytesCredit + inboxBytes < WINDOW_BYTES / 2) {
-                    flowSoon();
-                }
+            }
+        });
+        inbox.add(() -> {
+            inboxBytes -= bytes;
+            calls.outflow.addArrived(-arrivedBytes);
+            if (credit > 0 && bytesCredit + inboxBytes < calls.outflow.consumerWindowBytes() / 2) {
+                flowSoon();
             }
         });
     }
@@ -177,6 +180,7 @@ final class Receiver implements QueueConsumer {
     private void hand(QueueDelivery delivery) {
         try {
             listener.onDelivery(delivery);
+            calls.outflow.noteDelivery();
         } catch (RuntimeException | LinkageError e) {
             calls.caller.channel().pipeline().fireExceptionCaught(e);
         }
@@ -193,7 +197,7 @@ final class Receiver implements QueueConsumer {
     private void flow() {
         isFlowDue = false;
         boolean drains = drain == Drain.WANTED;
-        long bytes = Math.max(0, WINDOW_BYTES - bytesCredit - inboxBytes);
+        long bytes = Math.max(0, calls.outflow.consumerWindowBytes() - bytesCredit - inboxBytes);
         boolean isNeeded =
                 drains || (drain == Drain.NONE && (unsent > 0 || (credit > 0 && bytes > 0)));
         if (!isNeeded || !isOpen || isClosed || !calls.link.isConnected()) {

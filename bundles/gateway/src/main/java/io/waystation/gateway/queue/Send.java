@@ -1,10 +1,11 @@
 package io.waystation.gateway.queue;
 
 import io.waystation.spi.protocol.queue.QueueAddress;
+import io.waystation.spi.protocol.queue.QueueBody;
+import io.waystation.spi.protocol.queue.QueueConnection;
 import io.waystation.spi.protocol.queue.QueueMessage;
 import io.waystation.wire.WireException;
 import io.waystation.wire.jms.DestinationPattern;
-import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsError;
 import io.waystation.wire.jms.JmsField;
 import io.waystation.wire.jms.JmsFields;
@@ -13,42 +14,78 @@ import io.waystation.wire.jms.JmsProtocol;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 
-/** Messages that are stored together, with the bodies that must be uploaded first. */
-final class Send {
+/** Messages that are stored together. Their copies for several destinations share one body. */
+final class Send extends Step {
     private static final int PARTS_MAX = 100;
 
+    /** A smaller body is not worth a request of its own to store it once, or to free its memory. */
+    private static final int SEPARATE_BYTES_MIN = 16 << 10;
+
     final List<byte[]> envelopes = new ArrayList<>(1);
-    final List<Upload> uploads = new ArrayList<>(0);
+    final List<String> targets = new ArrayList<>(1);
+    final Uploads uploads;
     final CompletableFuture<Void> stored = new CompletableFuture<>();
-    @Nullable String token;
+    final @Nullable String token;
+
+    /** The size of the envelopes. */
     long bytes;
 
     /** Whether a batch with this send was refused, so that it needs an outcome of its own. */
     boolean isAlone;
 
-    @SuppressWarnings("ArrayRecordComponent")
-    record Upload(long number, JmsAddress destination, byte[] body) {}
+    boolean isInFlight;
 
-    /** Encodes messages, and throws a {@link WireException} if one is malformed. */
-    static Send of(List<QueueMessage> messages, boolean hasVendorSyntax, Calls calls) {
-        List<JmsFields> copies = new ArrayList<>(messages.size());
-        Send send = new Send();
+    private final Calls calls;
+    private final @Nullable BooleanSupplier mustWait;
+
+    // What the latest request has asked of the master.
+    private boolean hasWaited;
+    private boolean hasExceeded;
+
+    /**
+     * Creates a send without messages.
+     *
+     * @param mustWait null if the client awaits the outcome
+     */
+    Send(SendLine line, Calls calls, @Nullable String token, @Nullable BooleanSupplier mustWait) {
+        super(line);
+        this.calls = calls;
+        this.token = token;
+        this.mustWait = mustWait;
+        uploads = new Uploads(calls);
+    }
+
+    /** Adds messages, and throws a {@link WireException} if one is malformed. */
+    void encode(List<QueueMessage> messages) {
+        List<List<QueueAddress>> destinations =
+                messages.stream()
+                        .map(message -> targetsOf(message.destination(), calls.hasVendorSyntax))
+                        .toList();
+        int copies = destinations.stream().mapToInt(List::size).sum();
+        int inlineBytesMax =
+                copies <= 1
+                        ? JmsProtocol.CHUNK_BYTES_MAX
+                        : Math.min(SEPARATE_BYTES_MIN, JmsProtocol.CHUNK_BYTES_MAX / copies);
+        IdentityHashMap<QueueBody, Envelopes.Body> bodies = new IdentityHashMap<>(2);
         try {
-            for (QueueMessage message : messages) {
-                for (QueueAddress target : targetsOf(message.destination(), hasVendorSyntax)) {
-                    copies.add(Envelopes.encode(message, target, hasVendorSyntax));
+            for (int i = 0; i < messages.size(); i++) {
+                QueueMessage message = messages.get(i);
+                Envelopes.Body body = bodies.computeIfAbsent(message.body(), Envelopes::encode);
+                for (QueueAddress target : destinations.get(i)) {
+                    targets.add(target.name());
+                    add(
+                            Envelopes.encode(message, body, target, calls.hasVendorSyntax),
+                            inlineBytesMax);
                 }
-            }
-            for (JmsFields copy : copies) {
-                send.add(copy, JmsProtocol.CHUNK_BYTES_MAX / copies.size(), calls);
             }
         } catch (IllegalArgumentException e) {
             throw JmsError.INVALID_REQUEST.exception(String.valueOf(e.getMessage()));
         }
-        return send;
     }
 
     /** Returns the destinations that each get a copy of a message. */
@@ -73,22 +110,67 @@ final class Send {
                 .toList();
     }
 
-    boolean canJoinBatch() {
-        return token == null && uploads.isEmpty() && !isAlone;
+    @Override
+    long memoryBytes() {
+        return QueueConnection.SEND_OVERHEAD_BYTES + bytes + uploads.memoryBytes();
     }
 
-    private void add(JmsFields envelope, int inlineBytesMax, Calls calls) {
+    boolean canJoinBatch() {
+        return token == null && uploads.isEmpty() && !isAlone && !line.isStopped();
+    }
+
+    /** Returns whether the send waits for room whatever the policy is. */
+    boolean mustWait() {
+        return mustWait != null && (calls.isAbandoned() || mustWait.getAsBoolean());
+    }
+
+    /** Returns the next request for this send alone, which is then in flight. */
+    JmsFields newRequest(long waitedMs) {
+        isInFlight = true;
+        hasWaited = mustWait();
+        // Waiting could lose the send of a client that is leaving, and its own would never end.
+        hasExceeded = hasWaited && (calls.isLeaving() || line.holdsBackConsumerOf(this));
+        return line.newRequest
+                .get()
+                .with(JmsField.MESSAGES, envelopes)
+                .with(JmsField.TOKEN, token)
+                .with(JmsField.BLOCKED_MS, waitedMs)
+                .with(JmsField.MUST_WAIT, hasWaited ? true : null)
+                .with(JmsField.MAY_EXCEED, hasExceeded ? true : null);
+    }
+
+    /** Returns whether the send is repeated after a refusal. */
+    boolean waitsAfter(Throwable refusal) {
+        boolean isBlocked =
+                Refusals.is(JmsError.BLOCKED, refusal)
+                        || (Refusals.is(JmsError.FULL, refusal) && (hasWaited || mustWait()));
+        boolean isDeadlocked =
+                line.isStrict && (hasExceeded || !mustWait()) && line.holdsBackConsumerOf(this);
+        return isBlocked && !isDeadlocked;
+    }
+
+    /** Turns a large body into an upload, so that the master can keep it while the send waits. */
+    void separateBody() {
+        if (envelopes.size() == 1 && bytes > SEPARATE_BYTES_MIN) {
+            bytes = 0;
+            add(JmsFields.decode(envelopes.removeFirst()), SEPARATE_BYTES_MIN);
+        }
+    }
+
+    private void add(JmsFields envelope, int inlineBytesMax) {
         byte[] body = envelope.find(JmsField.BODY);
         if (body != null && body.length > inlineBytesMax) {
-            Upload upload =
-                    new Upload(calls.nextNumber(), envelope.get(JmsField.DESTINATION), body);
-            uploads.add(upload);
-            bytes += body.length;
             envelope.with(JmsField.BODY, null)
-                    .with(JmsField.UPLOAD, upload.number)
+                    .with(JmsField.UPLOAD, uploads.add(body, envelope.get(JmsField.DESTINATION)))
                     .with(JmsField.BODY_LENGTH, body.length);
         }
         envelopes.add(envelope.encode());
         bytes += envelopes.getLast().length;
+        if (bytes > JmsProtocol.REQUEST_BYTES_MAX) {
+            throw JmsError.LIMIT_EXCEEDED.exception(
+                    "The headers and properties of a send's copies exceed "
+                            + JmsProtocol.REQUEST_BYTES_MAX
+                            + " bytes");
+        }
     }
 }

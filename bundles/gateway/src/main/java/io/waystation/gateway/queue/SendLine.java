@@ -1,139 +1,146 @@
 package io.waystation.gateway.queue;
 
-import io.waystation.wire.jms.JmsField;
+import io.waystation.spi.protocol.queue.QueueAddress;
+import io.waystation.spi.protocol.queue.QueueException;
+import io.waystation.spi.protocol.queue.QueueMessage;
+import io.waystation.spi.protocol.queue.QueueSender;
+import io.waystation.wire.WireException;
+import io.waystation.wire.jms.DestinationPattern;
 import io.waystation.wire.jms.JmsFields;
-import io.waystation.wire.jms.JmsOperation;
-import io.waystation.wire.jms.JmsProtocol;
+import io.waystation.wire.jms.VirtualTopics;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Deque;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
- * Stores sends in order. One request is in flight at a time, and the sends that arrive meanwhile
- * form the next. If the master refuses such a batch, they are repeated singly, so that each gets
- * its own outcome.
+ * The sends and calls of one sender, which stay in order even while one of them is blocked. The
+ * {@link Sequencer} runs them.
  */
-@SuppressWarnings("FutureReturnValueIgnored")
-final class SendLine {
-    private static final int BATCH_BYTES_MAX = 256 << 10;
+final class SendLine implements QueueSender {
+    final Supplier<JmsFields> newRequest;
+    final boolean isStrict;
+    final Queue<Step> steps = new PriorityQueue<>(Comparator.comparingLong(step -> step.number));
 
+    /** The unfinished steps whose memory is not charged as blocked. */
+    final Set<Step> unparked = new LinkedHashSet<>();
+
+    /** The number of the first step when the line was last put among the ready ones. */
+    long position;
+
+    /** Whether the line's request waits for room or a rate limit, so that other lines may pass. */
+    boolean isBlocked;
+
+    private final Sequencer sequencer;
     private final Calls calls;
-    private final Supplier<JmsFields> newRequest;
-    private final Deque<Send> waiting = new ArrayDeque<>();
-    private boolean isBusy;
-    private boolean isCancelled;
+
+    /** How many waiting calls consume from each destination. */
+    private final Map<QueueAddress, Integer> sources = new HashMap<>();
+
+    private BooleanSupplier isStopped = () -> false;
 
     /** Creates a line whose requests begin with the supplied fields. */
-    SendLine(Calls calls, Supplier<JmsFields> newRequest) {
+    SendLine(Sequencer sequencer, Calls calls, Supplier<JmsFields> newRequest, boolean isStrict) {
+        this.sequencer = sequencer;
         this.calls = calls;
         this.newRequest = newRequest;
+        this.isStrict = isStrict;
     }
 
-    CompletableFuture<Void> add(Send send) {
-        calls.addUnconfirmed(send.bytes);
-        waiting.add(send);
-        CompletableFuture<Void> stored = calls.finishFirst(send.stored);
-        storeNext();
-        return stored;
+    @Override
+    public CompletionStage<Void> send(List<QueueMessage> messages, @Nullable String token) {
+        return submit(messages, token, null);
     }
 
-    /** Fails the sends that have not been submitted, now and later. */
-    void cancel() {
-        isCancelled = true;
-        waiting.forEach(send -> send.isAlone = true);
+    @Override
+    public CompletionStage<Void> sendOrWait(List<QueueMessage> messages, BooleanSupplier mustWait) {
+        return submit(messages, null, mustWait);
     }
 
-    private void storeNext() {
-        if (isBusy || waiting.isEmpty()) {
-            return;
-        }
-        isBusy = true;
-        List<Send> sends = takeBatch();
-        CompletableFuture<JmsFields> outcome =
-                sends.size() == 1 ? store(sends.getFirst()) : storeBatch(sends);
-        // An outcome that is known at once must not cause a recursion over all waiting sends.
-        outcome.whenCompleteAsync(
-                (_, thrown) -> {
-                    if (thrown != null && sends.size() > 1) {
-                        sends.forEach(send -> send.isAlone = true);
-                        sends.reversed().forEach(waiting::addFirst);
-                    } else {
-                        sends.forEach(send -> finish(send, thrown));
+    private CompletionStage<Void> submit(
+            List<QueueMessage> messages,
+            @Nullable String token,
+            @Nullable BooleanSupplier mustWait) {
+        return calls.run(
+                "send",
+                () -> {
+                    Send send = new Send(this, calls, token, mustWait);
+                    try {
+                        send.encode(messages);
+                    } catch (WireException e) {
+                        // A strict line must stop here, and not before its earlier sends.
+                        return call(null, 0, () -> CompletableFuture.failedStage(e));
                     }
-                    isBusy = false;
-                    storeNext();
-                },
-                outcome.isDone() ? calls.caller.loop() : Runnable::run);
+                    return sequencer.add(send);
+                });
     }
 
-    private List<Send> takeBatch() {
-        List<Send> sends = new ArrayList<>();
-        long bytes = 0;
-        do {
-            sends.add(waiting.remove());
-            bytes += sends.getLast().bytes;
-        } while (sends.getFirst().canJoinBatch()
-                && !waiting.isEmpty()
-                && waiting.element().canJoinBatch()
-                && bytes + waiting.element().bytes <= BATCH_BYTES_MAX);
-        return sends;
+    @Override
+    public <T> CompletableFuture<T> call(
+            @Nullable QueueAddress source, long bytes, Supplier<CompletionStage<T>> call) {
+        return sequencer.add(new DeferredCall<>(this, source, bytes, false, call));
     }
 
-    private CompletableFuture<JmsFields> storeBatch(List<Send> sends) {
-        List<byte[]> envelopes = new ArrayList<>(sends.size());
-        sends.forEach(send -> envelopes.addAll(send.envelopes));
-        return calls.link.call(
-                JmsOperation.SEND,
-                newRequest.get().with(JmsField.MESSAGES, envelopes).with(JmsField.BATCH, true));
+    @Override
+    public CompletionStage<Void> acknowledge(
+            @Nullable QueueAddress source, Supplier<CompletionStage<Void>> call) {
+        return sequencer.add(new DeferredCall<>(this, source, 0, true, call));
     }
 
-    private CompletableFuture<JmsFields> store(Send send) {
-        CompletableFuture<JmsFields> uploaded = CompletableFuture.completedFuture(new JmsFields());
-        for (Send.Upload upload : send.uploads) {
-            for (int from = 0; from < upload.body().length; from += JmsProtocol.CHUNK_BYTES_MAX) {
-                int start = from;
-                uploaded = uploaded.thenCompose(_ -> writeChunk(upload, start));
-            }
+    /** Fails the steps that have not been submitted, for as long as a condition holds. */
+    void stopWhile(BooleanSupplier condition) {
+        isStopped = condition;
+    }
+
+    void noteFailure() {
+        if (isStrict) {
+            stopWhile(() -> true);
         }
-        JmsFields request =
-                newRequest
-                        .get()
-                        .with(JmsField.MESSAGES, send.envelopes)
-                        .with(JmsField.TOKEN, send.token);
-        return uploaded.thenCompose(
-                _ -> calls.callBlocking(JmsOperation.SEND, request, () -> !isCancelled));
     }
 
-    private CompletableFuture<JmsFields> writeChunk(Send.Upload upload, int from) {
-        int to = Math.min(upload.body().length, from + JmsProtocol.CHUNK_BYTES_MAX);
-        return calls.link.call(
-                JmsOperation.WRITE_CHUNK,
-                new JmsFields()
-                        .with(JmsField.UPLOAD, upload.number())
-                        .with(JmsField.DESTINATION, upload.destination())
-                        .with(JmsField.BODY, Arrays.copyOfRange(upload.body(), from, to)));
+    boolean isStopped() {
+        return isStopped.getAsBoolean();
     }
 
-    private void finish(Send send, @Nullable Throwable thrown) {
-        // A send with a known token succeeds without taking its uploads.
-        if (thrown != null || send.token != null) {
-            send.uploads.forEach(upload ->
-                    calls.link.call(
-                            JmsOperation.WRITE_CHUNK,
-                            new JmsFields().with(JmsField.UPLOAD, upload.number())));
+    void requireRunning() {
+        if (isStopped()) {
+            throw new QueueException(
+                    QueueException.Reason.ROLLED_BACK,
+                    "An earlier request has failed or was rolled back");
         }
-        calls.addUnconfirmed(-send.bytes);
-        if (thrown == null) {
-            send.stored.complete(null);
-        } else {
-            send.stored.completeExceptionally(thrown);
+    }
+
+    /** Counts a call that begins to wait or, if negative, ends that. */
+    void countWaiting(DeferredCall<?> call, int delta) {
+        if (call.source != null) {
+            sources.merge(call.source, delta, (old, more) -> old + more == 0 ? null : old + more);
         }
+    }
+
+    /** Returns whether a send keeps the client from consuming one of its own destinations. */
+    boolean holdsBackConsumerOf(Send send) {
+        return sources.keySet().stream()
+                .flatMap(source -> Stream.of(source.name().split(",", -1)))
+                .map(String::strip)
+                .anyMatch(source -> send.targets.stream().anyMatch(name -> reads(source, name)));
+    }
+
+    private static boolean reads(String source, String target) {
+        return source.equals(target)
+                || DestinationPattern.hasWildcard(source)
+                || Objects.equals(VirtualTopics.topicOf(source), target);
     }
 }

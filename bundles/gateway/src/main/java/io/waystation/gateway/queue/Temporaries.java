@@ -1,31 +1,22 @@
 package io.waystation.gateway.queue;
 
 import io.waystation.spi.protocol.queue.QueueListener;
-import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsField;
 import io.waystation.wire.jms.JmsFields;
 import io.waystation.wire.jms.JmsOperation;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.HashSet;
-import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Follows the temporary destinations of a user, also across a failover, during which some may be
- * deleted.
+ * Passes on the master's reports of a user's temporary destinations. It remembers none of them,
+ * because each of the user's connections gets all reports.
  */
 @SuppressWarnings("FutureReturnValueIgnored")
 final class Temporaries {
     private final Calls calls;
     private final QueueListener listener;
-    private final Set<JmsAddress> known = new HashSet<>();
-
-    /** The known destinations that the current master has not listed yet. */
-    private final Set<JmsAddress> unconfirmed = new HashSet<>();
-
     private @Nullable CompletableFuture<Void> listed;
 
     Temporaries(Calls calls, QueueListener listener) {
@@ -46,12 +37,10 @@ final class Temporaries {
         if (result == null || !calls.link.isConnected()) {
             return;
         }
-        unconfirmed.addAll(known);
         calls.link
                 .call(JmsOperation.WATCH_TEMPORARIES, new JmsFields())
                 .whenComplete((_, thrown) -> {
                     if (thrown == null) {
-                        List.copyOf(unconfirmed).forEach(address -> report(address, false));
                         result.complete(null);
                     } else {
                         result.completeExceptionally(thrown);
@@ -60,13 +49,9 @@ final class Temporaries {
     }
 
     void onPush(JmsFields item) {
-        report(item.get(JmsField.DESTINATION), !item.is(JmsField.DELETED));
-    }
-
-    private void report(JmsAddress address, boolean exists) {
-        unconfirmed.remove(address);
-        if ((exists ? known.add(address) : known.remove(address)) && !calls.isAbandoned()) {
-            listener.onTemporary(Envelopes.address(address), exists);
+        if (!calls.isAbandoned()) {
+            listener.onTemporary(
+                    Envelopes.address(item.get(JmsField.DESTINATION)), !item.is(JmsField.DELETED));
         }
     }
 }

@@ -17,6 +17,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 
 /**
  * A local transaction. It holds a few messages back for its commit, so that a small one needs a
@@ -27,11 +28,11 @@ final class Transaction implements QueueTransaction {
     private static final int HELD_BYTES_MAX = 128 << 10;
 
     private final Calls calls;
-    private final boolean hasVendorSyntax;
     private final long number;
+    private final Sequencer sequencer;
     private final SendLine line;
     private final List<Long> acknowledged = new ArrayList<>();
-    private Send held = new Send();
+    private Send held;
 
     /** Completes when the master has answered all staged sends. */
     private CompletableFuture<Void> staging = CompletableFuture.completedFuture(null);
@@ -39,12 +40,28 @@ final class Transaction implements QueueTransaction {
     private int staged;
     private @Nullable QueueException failure;
     private boolean isRolledBack;
+    private boolean isEnding;
 
-    Transaction(Calls calls, boolean hasVendorSyntax) {
+    /**
+     * Begins a transaction. Its staged sends have no visible effect, so they need no place among
+     * the connection's other steps.
+     *
+     * @param hasClientGone whether no commit can be requested any more
+     */
+    Transaction(Calls calls, BooleanSupplier hasClientGone) {
         this.calls = calls;
-        this.hasVendorSyntax = hasVendorSyntax;
-        number = calls.nextNumber();
-        line = new SendLine(calls, () -> new JmsFields().with(JmsField.TRANSACTION, number));
+        long own = calls.nextNumber();
+        number = own;
+        sequencer = new Sequencer(calls);
+        line =
+                new SendLine(
+                        sequencer,
+                        calls,
+                        () -> new JmsFields().with(JmsField.TRANSACTION, own),
+                        false);
+        line.stopWhile(() ->
+                isRolledBack || failure != null || (!isEnding && hasClientGone.getAsBoolean()));
+        held = new Send(line, calls, null, null);
     }
 
     @Override
@@ -54,7 +71,7 @@ final class Transaction implements QueueTransaction {
                 () -> {
                     try {
                         return failure == null
-                                ? add(Send.of(messages, hasVendorSyntax, calls))
+                                ? add(messages)
                                 : CompletableFuture.failedFuture(failure);
                     } catch (WireException e) {
                         fail(Refusals.of(e));
@@ -63,7 +80,9 @@ final class Transaction implements QueueTransaction {
                 });
     }
 
-    private CompletableFuture<Void> add(Send send) {
+    private CompletableFuture<Void> add(List<QueueMessage> messages) {
+        Send send = new Send(line, calls, null, null);
+        send.encode(messages);
         if (send.uploads.isEmpty()
                 && held.bytes + send.bytes <= HELD_BYTES_MAX
                 && calls.hold(send.bytes)) {
@@ -79,7 +98,7 @@ final class Transaction implements QueueTransaction {
 
     private CompletableFuture<Void> stage(Send send) {
         staged += send.envelopes.size();
-        CompletableFuture<Void> stored = line.add(send);
+        CompletableFuture<Void> stored = sequencer.add(send);
         staging =
                 stored.exceptionally(thrown -> {
                     fail(Refusals.of(thrown));
@@ -94,7 +113,7 @@ final class Transaction implements QueueTransaction {
 
     private Send takeHeld() {
         Send taken = held;
-        held = new Send();
+        held = new Send(line, calls, null, null);
         calls.releaseHeld(taken.bytes);
         return taken;
     }
@@ -108,7 +127,6 @@ final class Transaction implements QueueTransaction {
     public void fail(QueueException cause) {
         if (failure == null) {
             failure = cause;
-            line.cancel();
         }
     }
 
@@ -129,25 +147,31 @@ final class Transaction implements QueueTransaction {
     public CompletionStage<Void> rollBack() {
         isRolledBack = true;
         takeHeld();
-        line.cancel();
         return calls.request("rollback", JmsOperation.ROLLBACK, () -> withWork(new JmsFields()));
     }
 
     private CompletionStage<Void> end(String name, JmsOperation operation, JmsFields request) {
+        isEnding = true;
         List<byte[]> last = takeHeld().envelopes;
         withWork(request).with(JmsField.COUNT, staged).with(JmsField.MESSAGES, last);
         return calls.run(
                 name,
                 () ->
                         calls.finishFirst(
-                                staging.thenCompose(_ ->
-                                                failure == null
-                                                        ? calls.callBlocking(
-                                                                operation, request, () -> true)
-                                                        : CompletableFuture.failedFuture(failure))
+                                staging.thenCompose(_ -> submit(operation, request))
                                         .thenAccept(_ -> {})
                                         .exceptionallyCompose(
                                                 thrown -> undo(operation, request, thrown))));
+    }
+
+    private CompletableFuture<JmsFields> submit(JmsOperation operation, JmsFields request) {
+        return failure != null
+                ? CompletableFuture.failedFuture(failure)
+                : calls.repeat(
+                        waitedMs ->
+                                calls.link.call(
+                                        operation, request.with(JmsField.BLOCKED_MS, waitedMs)),
+                        thrown -> Refusals.is(JmsError.BLOCKED, thrown));
     }
 
     /** Makes sure of the rollback, and then fails. */

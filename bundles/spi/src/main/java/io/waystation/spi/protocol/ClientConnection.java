@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 
 /**
  * A client's connection. One I/O thread serves it: all methods of the connection and its sessions
@@ -15,7 +16,7 @@ import java.util.concurrent.Executor;
  *
  * <p>The node closes a connection that sends nothing for ten minutes, that reads none of its
  * responses for a minute, or whose user is deleted. Closing it closes its sessions and releases its
- * memory.
+ * memory. A connection to the {@linkplain #queues queues} may be idle, and may read slowly.
  */
 @ProviderType
 public interface ClientConnection {
@@ -38,6 +39,19 @@ public interface ClientConnection {
      * @throws IllegalArgumentException if the node offers no such type
      */
     <T> T transport(Class<T> type);
+
+    /**
+     * Makes the node collect the client's bytes, instead of passing them down the transport's
+     * pipeline. Call it before {@link ProtocolProvider#accept} returns. A plugin that uses the
+     * {@linkplain #queues queues} should, because the node can then pause the client between any
+     * two frames.
+     *
+     * @param type the type of the buffer; this release offers {@code io.netty.buffer.ByteBuf}
+     * @param decoder consumes the complete frames that it {@linkplain FrameReader#mayDecode may},
+     *     and leaves the rest. It must not keep the buffer. An exception closes the connection
+     * @throws IllegalArgumentException if the node offers no such type
+     */
+    <T> FrameReader readFrames(Class<T> type, Consumer<T> decoder);
 
     /** Returns the executor of the connection's thread. May be called on any thread. */
     Executor executor();

@@ -4,7 +4,7 @@
  * session, which acts as a client of the brokers on behalf of the connection's user.
  */
 @Export
-@Version("0.2.0")
+@Version("0.3.0")
 @NullMarked
 package io.waystation.spi.protocol;
 

@@ -42,6 +42,11 @@ public final class MemoryBudget {
         return PROCESS;
     }
 
+    /** Returns the total size. */
+    public long bytes() {
+        return requests.limit + responses.limit;
+    }
+
     /**
      * Returns the number of bytes in use. This can exceed the budget while partially received
      * frames are being completed.

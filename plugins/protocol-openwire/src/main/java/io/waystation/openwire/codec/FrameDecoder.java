@@ -1,41 +1,25 @@
 package io.waystation.openwire.codec;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.handler.codec.ByteToMessageDecoder;
-import io.netty.handler.codec.DecoderException;
-import io.waystation.spi.protocol.ClientConnection;
 
+import org.apache.activemq.command.Command;
 import org.jspecify.annotations.Nullable;
 
 import java.io.EOFException;
 import java.io.IOException;
-import java.util.List;
+import java.util.function.LongPredicate;
 
-/**
- * Splits a client's bytes into commands, and charges an incomplete frame to the node's memory
- * budget.
- */
-public final class FrameDecoder extends ByteToMessageDecoder {
+/** Finds the commands in a client's bytes. */
+public final class FrameDecoder {
     private static final int BYTES_MAX_BEFORE_LOGIN = 64 << 10;
 
-    private final ClientConnection connection;
     private final Codec codec;
     private boolean hasLoggedIn;
-    private boolean hasFailed;
-    private int chargedBytes;
 
-    /** Thrown for input that ends the connection. */
-    public static final class BadFrameException extends DecoderException {
-        private static final long serialVersionUID = 1;
+    /** A command, and the number of bytes that it has in the buffer. */
+    public record Frame(Command command, int bytes) {}
 
-        BadFrameException(@Nullable String message) {
-            super(message);
-        }
-    }
-
-    public FrameDecoder(ClientConnection connection, Codec codec) {
-        this.connection = connection;
+    public FrameDecoder(Codec codec) {
         this.codec = codec;
     }
 
@@ -44,22 +28,17 @@ public final class FrameDecoder extends ByteToMessageDecoder {
         hasLoggedIn = true;
     }
 
-    @Override
-    protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
-        if (hasFailed || !context.channel().isActive()) {
-            in.skipBytes(in.readableBytes());
-        } else if (in.readableBytes() >= Integer.BYTES) {
-            try {
-                decodeFrame(in, out);
-            } catch (IOException e) {
-                hasFailed = true;
-                throw new BadFrameException(
-                        e instanceof EOFException ? "a frame is truncated" : e.getMessage());
-            }
+    /**
+     * Decodes the next frame without consuming it.
+     *
+     * @param mayDecode whether there is memory for a frame of a size
+     * @return null if the frame is incomplete, or must wait
+     * @throws IOException for input that ends the connection
+     */
+    public @Nullable Frame peek(ByteBuf in, LongPredicate mayDecode) throws IOException {
+        if (in.readableBytes() < Integer.BYTES) {
+            return null;
         }
-    }
-
-    private void decodeFrame(ByteBuf in, List<Object> out) throws IOException {
         int length = in.getInt(in.readerIndex());
         int lengthMax = hasLoggedIn ? Codec.FRAME_BYTES_MAX : BYTES_MAX_BEFORE_LOGIN;
         if (length < 1 || length > lengthMax) {
@@ -70,14 +49,14 @@ public final class FrameDecoder extends ByteToMessageDecoder {
                             + lengthMax
                             + "; is the client's protocol OpenWire?");
         }
-        boolean isComplete = in.readableBytes() - Integer.BYTES >= length;
-        int held = isComplete ? 0 : in.readableBytes();
-        if (held != chargedBytes && !connection.reserveRequestBytes(held - chargedBytes)) {
-            throw new IOException("the node has no memory for a frame of " + length + " bytes now");
+        int bytes = Integer.BYTES + length;
+        if (in.readableBytes() < bytes || !mayDecode.test(bytes)) {
+            return null;
         }
-        chargedBytes = held;
-        if (isComplete) {
-            out.add(codec.decode(in.readSlice(Integer.BYTES + length), hasLoggedIn));
+        try {
+            return new Frame(codec.decode(in.slice(in.readerIndex(), bytes), hasLoggedIn), bytes);
+        } catch (EOFException e) {
+            throw new IOException("a frame is truncated", e);
         }
     }
 }

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.ByteArrayInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.Map;
@@ -34,7 +35,40 @@ import java.util.zip.InflaterInputStream;
 final class Bodies {
     private static final String PROTOCOL = "openwire";
 
+    /** A compressed body, and the most that is read from it. */
+    private record Deflated(ByteBuffer content, boolean hasLength, int bytesMax) {
+        /** A bytes message begins with its length, and the client compresses unused bytes too. */
+        static Deflated of(Message message) {
+            ByteBuffer in = Primitives.bufferOf(message.getContent());
+            boolean hasLength =
+                    message.getDataStructureType() == CommandTypes.ACTIVEMQ_BYTES_MESSAGE;
+            int limit = QueueMessage.BODY_BYTES_MAX + 1;
+            return new Deflated(
+                    in, hasLength, hasLength ? Math.clamp(in.getInt(), 0, limit) : limit);
+        }
+
+        InputStream open() {
+            return new InflaterInputStream(
+                    new ByteArrayInputStream(
+                            content.array(),
+                            content.arrayOffset() + content.position(),
+                            content.remaining()));
+        }
+    }
+
     private Bodies() {}
+
+    /** Measures a compressed body without keeping it. A malformed one counts as the largest. */
+    static long inflatedBytes(Message message) {
+        try {
+            Deflated deflated = Deflated.of(message);
+            try (InputStream inflater = deflated.open()) {
+                return deflated.hasLength ? deflated.bytesMax : inflater.skip(deflated.bytesMax);
+            }
+        } catch (IOException | BufferUnderflowException e) {
+            return QueueMessage.BODY_BYTES_MAX;
+        }
+    }
 
     /** Begins the SPI's message. A body with nested values stays encoded, as bytes. */
     static Function<QueueAddress, QueueMessage.Builder> decode(Message message) throws IOException {
@@ -131,24 +165,15 @@ final class Bodies {
         if (content == null || !message.isCompressed()) {
             return content == null ? null : content.data;
         }
-        // A bytes message begins with its length, and ActiveMQ's client compresses unused bytes
-        // after that.
-        ByteBuffer in = Primitives.bufferOf(content);
-        boolean hasLength = message.getDataStructureType() == CommandTypes.ACTIVEMQ_BYTES_MESSAGE;
-        int wanted =
-                hasLength
-                        ? Math.clamp(in.getInt(), 0, QueueMessage.BODY_BYTES_MAX + 1)
-                        : QueueMessage.BODY_BYTES_MAX + 1;
-        try (InflaterInputStream inflater =
-                new InflaterInputStream(
-                        new ByteArrayInputStream(content.data, in.position(), in.remaining()))) {
-            byte[] inflated = inflater.readNBytes(wanted);
+        Deflated deflated = Deflated.of(message);
+        try (InputStream inflater = deflated.open()) {
+            byte[] inflated = inflater.readNBytes(deflated.bytesMax);
             if (inflated.length > QueueMessage.BODY_BYTES_MAX) {
                 throw new QueueException(
                         Reason.LIMIT_EXCEEDED,
                         "The decompressed body exceeds " + QueueMessage.BODY_BYTES_MAX + " bytes");
             }
-            if (hasLength && inflated.length < wanted) {
+            if (deflated.hasLength && inflated.length < deflated.bytesMax) {
                 throw new BufferUnderflowException();
             }
             return inflated;

@@ -7,6 +7,7 @@ import io.waystation.spi.protocol.queue.QueueException;
 import io.waystation.spi.protocol.queue.QueueException.Reason;
 import io.waystation.spi.protocol.queue.QueueMessage;
 
+import org.apache.activemq.command.Command;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.command.MessageId;
 import org.apache.activemq.command.ProducerId;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 
 /** Converts messages. Stateless. */
 public final class Messages {
@@ -29,7 +31,21 @@ public final class Messages {
     private static final String DEAD_LETTER_REASON = "JMS_WaystationReason";
     private static final int PRIORITY_MAX = 9;
 
+    /** The ids that ActiveMQ's client, Waystation's client and the node give to single messages. */
+    private static final Pattern GENERATED_ID =
+            Pattern.compile(
+                    "ID:(?!ID:)(?:.+(?::[0-9]+){4}|[0-9a-f]{8}(?:-[0-9a-f]{4}){4}[0-9a-f]{8}(?::[0-9]+)?)");
+
     private Messages() {}
+
+    /** Returns the size of a command's body after decompression; 0 if it has no compressed one. */
+    public static long inflatedBytes(Command command) {
+        return command instanceof Message message
+                        && message.isCompressed()
+                        && message.getContent() != null
+                ? Bodies.inflatedBytes(message)
+                : 0;
+    }
 
     /** Returns a copy for each part of the message's destination. */
     public static List<QueueMessage> decode(Message message) {
@@ -125,17 +141,22 @@ public final class Messages {
                 Objects.requireNonNullElseGet(
                         delivery.message().id(), () -> "ID:" + UUID.randomUUID());
         MessageId id =
-                mayShareId(delivery.message()) ? numberedId(text, delivery.id()) : parseId(text);
+                mayShareId(delivery.message(), text)
+                        ? numberedId(text, delivery.id())
+                        : parseId(text);
         id.setBrokerSequenceId(delivery.id());
         return id;
     }
 
     /**
-     * AMQP applications choose their own ids, and often count from 1 in each run. The copies of one
+     * AMQP applications choose their own ids, and often count from 1 in each run. RocketMQ's client
+     * keeps the id of a message object that is sent again with another body. The copies of one
      * message for several subscribers meet again as dead letters.
      */
-    private static boolean mayShareId(QueueMessage message) {
-        return message.original() != null || message.properties().containsKey(DEAD_LETTER_REASON);
+    private static boolean mayShareId(QueueMessage message, String id) {
+        return message.original() != null
+                || message.properties().containsKey(DEAD_LETTER_REASON)
+                || !GENERATED_ID.matcher(id).matches();
     }
 
     private static MessageId numberedId(String text, long sequence) {

@@ -1915,6 +1915,22 @@
   page: migration
   manual: tasks/migrate-rocketmq.md#failures
 
+- name: SENDS_DROPPED
+  severity: warning
+  scope: node
+  revision: 3
+  condition: a send of an OpenWire, AMQP or STOMP client was not stored, and the client did not await its outcome; the alarm names the latest such client, and lasts 10 minutes
+  en:
+    title: Unconfirmed sends dropped
+    message: Node {node} dropped sends of the protocol {subject} whose client may not have noticed
+    remedy: Remove the cause that the details name, and have the application send its messages again.
+  zh:
+    title: 未确认的消息被丢弃
+    message: 节点 {node} 丢弃了协议 {subject} 的消息，客户端可能并未察觉
+    remedy: 请排除详情中指出的原因，然后让应用重新发送这些消息。
+  page: connections
+  manual: tasks/activemq.md#asynchronous-sends
+
 - name: PROTOCOL_PORT
   severity: error
   scope: node

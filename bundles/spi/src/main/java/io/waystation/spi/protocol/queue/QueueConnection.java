@@ -15,6 +15,9 @@ public interface QueueConnection {
     /** Senders whose numbers are equal modulo this one share their token. */
     int SENDERS = 2048;
 
+    /** The memory that an unconfirmed send needs in addition to its messages. */
+    int SEND_OVERHEAD_BYTES = 512;
+
     /** What becomes of a delivery. */
     enum Outcome {
         /** The message is consumed. */
@@ -74,6 +77,28 @@ public interface QueueConnection {
     /** Creates a sender. Its number identifies it across takeovers. */
     QueueSender sender(long number);
 
+    /**
+     * Creates a sender on which nothing takes effect after a failure. Each of its calls therefore
+     * completes before the next send or call begins; acknowledgements need not.
+     */
+    QueueSender strictSender();
+
+    /**
+     * Returns how many bytes of unconfirmed sends the connection can have without being paused,
+     * even if all wait for room. Each send counts with {@link #SEND_OVERHEAD_BYTES} added.
+     */
+    long sendWindowBytes();
+
+    /**
+     * Announces that the client is leaving. The sends that must wait may then exceed their
+     * destinations' limits by a bounded amount. Completes when the sends and calls of all senders
+     * have.
+     */
+    CompletionStage<Void> finishSends();
+
+    /** Counts the refusal of a send that the client may never learn of, and raises an alarm. */
+    void reportDropped(QueueException refusal);
+
     QueueTransaction begin();
 
     QueueBranches branches();
@@ -104,7 +129,8 @@ public interface QueueConnection {
 
     /**
      * Ends the connection once its sends have completed. Unsettled deliveries fail. If the socket
-     * closes without this call, the sends still get ten seconds, and a takeover is possible.
+     * closes without this call, the sends are {@linkplain #finishSends finished} too, and a
+     * takeover is possible.
      */
     CompletionStage<Void> close();
 }

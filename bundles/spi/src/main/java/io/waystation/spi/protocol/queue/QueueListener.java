@@ -7,8 +7,8 @@ import org.osgi.annotation.versioning.ConsumerType;
 public interface QueueListener {
     /**
      * Called at most once, when the connection cannot continue, for example after 30 seconds
-     * without a master, or after a takeover. Close the client's socket without answering its open
-     * requests: their outcome is unknown.
+     * without a master, after a takeover, or after missed heartbeats. Close the client's socket
+     * without answering its open requests: their outcome is unknown.
      */
     void onLost(String reason);
 

@@ -4,13 +4,14 @@
  * the broker's. They need feature level 6.
  *
  * <p>All interfaces are confined to the thread of their connection, and never block. Calls take
- * effect in order and once, also across the failure of a master. Only sends can be overtaken,
- * because they may wait for room in a destination. A stage completes after the master has committed
- * the call, or fails with a {@link io.waystation.spi.protocol.queue.QueueException}. If the outcome
- * cannot be learned, the connection is lost, and the stage never completes.
+ * effect in order and once, also across the failure of a master. Sends may wait, so a call that
+ * must follow them goes through a {@link io.waystation.spi.protocol.queue.QueueSender}. A stage
+ * completes after the master has committed the call, or fails with a {@link
+ * io.waystation.spi.protocol.queue.QueueException}. If the outcome cannot be learned, the
+ * connection is lost, and the stage never completes.
  */
 @Export
-@Version("0.1.0")
+@Version("0.2.0")
 @NullMarked
 package io.waystation.spi.protocol.queue;
 

@@ -1,0 +1,8 @@
+/**
+ * Keeps the connections to the queues within the node's memory by pausing them (decision 0129).
+ * Nothing here refuses a request or closes a connection.
+ */
+@NullMarked
+package io.waystation.gateway.memory;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,82 @@
+package io.waystation.gateway.port;
+
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_BYTE;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.socket.nio.NioChannelOption;
+import io.netty.channel.socket.nio.NioSocketChannel;
+
+import jdk.net.ExtendedSocketOptions;
+
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.MemorySegment;
+import java.lang.invoke.MethodHandle;
+import java.nio.channels.SelectableChannel;
+
+/**
+ * Asks Linux whether a client's machine still responds. That is the only sign of life from a client
+ * that the node does not read, or that sends no heartbeats. {@code TCP_USER_TIMEOUT} would also end
+ * the connection of a client that merely does not read. Stateless.
+ */
+@SuppressWarnings("restricted")
+final class TcpPeer {
+    static final int SILENCE_MS = 60_000;
+
+    private static final int PROBE_SECONDS = 15;
+
+    /** One retransmission or probe may be on its way to a peer that is alive. */
+    private static final int UNANSWERED_MIN = 2;
+
+    // The option, and the fields of struct tcp_info.
+    private static final int IPPROTO_TCP = 6;
+    private static final int TCP_INFO = 11;
+    private static final int RETRANSMITS = 2;
+    private static final int PROBES = 3;
+    private static final int LAST_ACK_RECEIVED_MS = 56;
+    private static final int INFO_BYTES = 64;
+
+    private static final MethodHandle GETSOCKOPT =
+            Linker.nativeLinker()
+                    .downcallHandle(
+                            Linker.nativeLinker().defaultLookup().findOrThrow("getsockopt"),
+                            FunctionDescriptor.of(
+                                    JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT, ADDRESS, ADDRESS));
+
+    private TcpPeer() {}
+
+    /** Makes the kernel probe the peer while the connection is idle. */
+    static void probe(Channel channel) {
+        channel.config().setOption(ChannelOption.SO_KEEPALIVE, true);
+        channel.config()
+                .setOption(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPIDLE), PROBE_SECONDS);
+        channel.config()
+                .setOption(
+                        NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPINTERVAL), PROBE_SECONDS);
+    }
+
+    /** Returns whether the peer of an open channel has acknowledged nothing for a minute. */
+    static boolean hasVanished(Channel channel) {
+        SelectableChannel socket = ((NioSocketChannel) channel).unsafe().ch();
+        try (Arena arena = Arena.ofConfined()) {
+            int descriptor =
+                    (int)
+                            Class.forName("sun.nio.ch.SelChImpl")
+                                    .getMethod("getFDVal")
+                                    .invoke(socket);
+            MemorySegment info = arena.allocate(INFO_BYTES, Integer.BYTES);
+            MemorySegment length = arena.allocateFrom(JAVA_INT, INFO_BYTES);
+            return (int) GETSOCKOPT.invokeExact(descriptor, IPPROTO_TCP, TCP_INFO, info, length)
+                            == 0
+                    && Math.max(info.get(JAVA_BYTE, RETRANSMITS), info.get(JAVA_BYTE, PROBES))
+                            >= UNANSWERED_MIN
+                    && info.get(JAVA_INT, LAST_ACK_RECEIVED_MS) >= SILENCE_MS;
+        } catch (Throwable e) {
+            throw new IllegalStateException("The state of a socket cannot be read", e);
+        }
+    }
+}
