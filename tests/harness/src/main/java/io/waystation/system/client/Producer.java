@@ -21,6 +21,9 @@ public interface Producer extends AutoCloseable {
      */
     Sent sendSelected(Outgoing message, int key);
 
+    /** Sends bodies one by one in the same message object, which keeps the id of its first send. */
+    void sendInOneObject(String topic, List<String> bodies);
+
     /** Sends messages of one topic synchronously in a single request. */
     Sent sendBatch(List<Outgoing> messages);
 

@@ -3,6 +3,7 @@ package io.waystation.system.drill;
 import static io.waystation.system.server.NodeKind.WARM;
 
 import io.waystation.drill.cluster.FreePorts;
+import io.waystation.system.server.Locations;
 
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** A cluster with the plugins for OpenWire, AMQP and STOMP, on free ports. Thread-safe. */
@@ -31,10 +33,17 @@ public final class QueuePlugins implements AutoCloseable {
 
     /** Starts a cluster, and installs the plugins as an administrator does. */
     public QueuePlugins(TestCluster cluster) {
+        this(cluster, _ -> {});
+    }
+
+    private QueuePlugins(TestCluster cluster, Consumer<Path> homePreparation) {
         this.cluster = cluster;
         try {
-            cluster.start(nodes ->
-                    nodes.plan().nodeNames().forEach(node -> choosePorts(node, nodes.home(node))));
+            for (String node : cluster.cluster().plan().nodeNames()) {
+                choosePorts(node, cluster.home(node));
+                homePreparation.accept(cluster.home(node));
+            }
+            cluster.start();
             cluster.setUpAdministrator();
             installAt(cluster.cluster().plan().nodeNames().getFirst());
         } catch (RuntimeException | Error e) {
@@ -46,11 +55,21 @@ public final class QueuePlugins implements AutoCloseable {
     /** Returns a standalone node that runs until the JVM ends. */
     public static synchronized QueuePlugins shared() {
         if (shared == null) {
-            shared = new QueuePlugins(TestCluster.standalone(WARM, Map.of()));
-            shared.cluster.keepData();
-            Runtime.getRuntime().addShutdownHook(new Thread(shared::close));
+            shared = new QueuePlugins(TestCluster.standalone(WARM, Map.of())).keepUntilExit();
         }
         return shared;
+    }
+
+    /** Starts node processes whose heap, and with it their direct memory, has a given size. */
+    public static QueuePlugins withHeap(TestCluster processes, int heapMiB) {
+        return new QueuePlugins(processes, home -> limitHeap(home, heapMiB));
+    }
+
+    /** Keeps the cluster and its files until the JVM ends, and returns this object. */
+    public QueuePlugins keepUntilExit() {
+        cluster.keepData();
+        Runtime.getRuntime().addShutdownHook(new Thread(this::close));
+        return this;
     }
 
     /** Installs the plugins at a node's site. Each site has its own plugins. */
@@ -96,6 +115,16 @@ public final class QueuePlugins implements AutoCloseable {
                     home.resolve("etc/waystation.properties"),
                     "\nprotocol.ports = " + ports + "\n",
                     StandardOpenOption.APPEND);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static void limitHeap(Path home, int heapMiB) {
+        try {
+            String shipped = Files.readString(Locations.installation().resolve("etc/jvm.options"));
+            Files.writeString(
+                    home.resolve("etc/jvm.options"), shipped + "\n-Xmx" + heapMiB + "m\n");
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

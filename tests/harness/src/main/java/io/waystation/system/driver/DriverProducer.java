@@ -61,6 +61,15 @@ final class DriverProducer implements Producer {
     }
 
     @Override
+    public void sendInOneObject(String topic, List<String> bodies) {
+        Message message = Translation.message(Outgoing.of(topic, ""));
+        for (String body : bodies) {
+            message.setBody(body.getBytes(StandardCharsets.UTF_8));
+            Calls.run(() -> producer.send(message));
+        }
+    }
+
+    @Override
     public Sent sendBatch(List<Outgoing> messages) {
         return Calls.get(() -> Translation.sent(producer.send(batch(messages))));
     }

@@ -31,29 +31,58 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.function.Consumer;
 
-/** Exchanges AMQP frames on one session, with another codec than the plugin's. Not thread-safe. */
-final class AmqpClient implements AutoCloseable {
+/**
+ * Exchanges AMQP frames on one session, with another codec than the plugin's. Its sends wait for
+ * credit and for the node's session window. Not thread-safe.
+ */
+public final class AmqpClient implements AutoCloseable {
     private static final int FRAME_BYTES = 16_384;
 
-    final Socket socket;
+    public final Socket socket;
     private final DataInputStream in;
     private final DecoderImpl decoder = new DecoderImpl();
     private final EncoderImpl encoder = new EncoderImpl(decoder);
+    private final Open nodeOpen;
+
+    /** The links on which this client sends, by the node's handle. */
+    private final Map<UnsignedInteger, SendingLink> sending = new HashMap<>();
+
+    /** The frames that arrived while a send was waiting. */
+    private final Deque<Frame> unread = new ArrayDeque<>();
+
     private byte[] payload = new byte[0];
     private int window;
     private int handles;
     private int sentDeliveries;
     private int sentTransfers;
     private int readTransfers;
+    private long transfersMax;
 
     @SuppressWarnings("ArrayRecordComponent")
-    record Received(UnsignedInteger id, byte[] bytes, List<Object> sections) {
+    private record Frame(Object performative, byte[] payload) {}
+
+    private static final class SendingLink {
+        final int handle;
+        long sent;
+        long sentMax;
+
+        SendingLink(int handle) {
+            this.handle = handle;
+        }
+    }
+
+    @SuppressWarnings("ArrayRecordComponent")
+    public record Received(UnsignedInteger id, byte[] bytes, List<Object> sections) {
         <T> T section(Class<T> type) {
             return sections.stream()
                     .filter(type::isInstance)
@@ -62,7 +91,7 @@ final class AmqpClient implements AutoCloseable {
                     .orElseThrow();
         }
 
-        Object value() {
+        public Object value() {
             return section(AmqpValue.class).getValue();
         }
 
@@ -72,7 +101,12 @@ final class AmqpClient implements AutoCloseable {
     }
 
     /** Opens a connection without SASL, and a session that accepts a number of transfers. */
-    AmqpClient(int port, int window) throws IOException {
+    public AmqpClient(int port, int window) throws IOException {
+        this(port, window, _ -> {});
+    }
+
+    /** Opens a connection with an open frame that the caller may change. */
+    public AmqpClient(int port, int window, Consumer<Open> onOpen) throws IOException {
         AMQPDefinedTypes.registerAllTypes(decoder, encoder);
         this.window = window;
         socket = new Socket(InetAddress.getLoopbackAddress(), port);
@@ -83,6 +117,7 @@ final class AmqpClient implements AutoCloseable {
         Open open = new Open();
         open.setContainerId(UUID.randomUUID().toString());
         open.setMaxFrameSize(uint(FRAME_BYTES));
+        onOpen.accept(open);
         write(open);
         Begin begin = new Begin();
         begin.setNextOutgoingId(uint(0));
@@ -90,7 +125,11 @@ final class AmqpClient implements AutoCloseable {
         begin.setOutgoingWindow(uint(Integer.MAX_VALUE));
         write(begin);
         in.skipNBytes(8);
-        expect(Open.class);
+        nodeOpen = expect(Open.class);
+    }
+
+    public Open nodeOpen() {
+        return nodeOpen;
     }
 
     static UnsignedInteger uint(long number) {
@@ -98,9 +137,10 @@ final class AmqpClient implements AutoCloseable {
     }
 
     /** Attaches a link to a source, a target or a coordinator, and returns its handle. */
-    int attach(Object terminus) throws IOException {
+    public int attach(Object terminus) throws IOException {
         if (handles == 0) {
-            expect(Begin.class);
+            transfersMax =
+                    Math.max(transfersMax, expect(Begin.class).getIncomingWindow().longValue());
         }
         Attach attach = new Attach();
         attach.setName("link" + handles);
@@ -113,19 +153,37 @@ final class AmqpClient implements AutoCloseable {
                         : new Target());
         attach.setInitialDeliveryCount(uint(0));
         write(attach);
-        if (expect(Attach.class).getTarget() != null && attach.getRole() == Role.SENDER) {
-            expect(Flow.class);
+        Attach answer = expect(Attach.class);
+        if (answer.getTarget() != null && attach.getRole() == Role.SENDER) {
+            sending.put(answer.getHandle(), new SendingLink(handles));
+            awaitCredit(handles);
         }
         return handles++;
     }
 
-    int sender(String address) throws IOException {
+    /** Waits until a link may send, and returns its credit. */
+    public long awaitCredit(int handle) throws IOException {
+        SendingLink link = sendingLink(handle);
+        while (link.sent >= link.sentMax) {
+            readFrame();
+        }
+        return link.sentMax - link.sent;
+    }
+
+    private SendingLink sendingLink(int handle) {
+        return sending.values().stream()
+                .filter(link -> link.handle == handle)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    public int sender(String address) throws IOException {
         Target target = new Target();
         target.setAddress(address);
         return attach(target);
     }
 
-    int receiver(String address) throws IOException {
+    public int receiver(String address) throws IOException {
         Source source = new Source();
         source.setAddress(address);
         return attach(source);
@@ -136,7 +194,7 @@ final class AmqpClient implements AutoCloseable {
     }
 
     /** Sets the credit of a link on which a number of messages have arrived. */
-    void flow(int handle, int received, int credit, boolean drains) throws IOException {
+    public void flow(int handle, int received, int credit, boolean drains) throws IOException {
         Flow flow = new Flow();
         flow.setNextIncomingId(uint(readTransfers));
         flow.setIncomingWindow(uint(window));
@@ -149,7 +207,7 @@ final class AmqpClient implements AutoCloseable {
         write(flow);
     }
 
-    byte[] encode(Object... values) {
+    public byte[] encode(Object... values) {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         for (Object value : values) {
             ByteBuffer buffer =
@@ -166,20 +224,26 @@ final class AmqpClient implements AutoCloseable {
     }
 
     /** Sends a message, and returns its outcome. */
-    DeliveryState send(int handle, DeliveryState state, byte[] message) throws IOException {
+    public DeliveryState send(int handle, DeliveryState state, byte[] message) throws IOException {
         transfer(handle, message, first -> first.setState(state), _ -> {});
         return expect(Disposition.class).getState();
     }
 
-    void send(int handle, Object... sections) throws IOException {
+    public void send(int handle, Object... sections) throws IOException {
         assertInstanceOf(Accepted.class, send(handle, null, encode(sections)));
     }
 
     /** Writes the transfers of a message, whose first and last one the caller may change. */
-    void transfer(int handle, byte[] message, Consumer<Transfer> onFirst, Consumer<Transfer> onLast)
+    public void transfer(
+            int handle, byte[] message, Consumer<Transfer> onFirst, Consumer<Transfer> onLast)
             throws IOException {
+        awaitCredit(handle);
+        sendingLink(handle).sent++;
         int step = FRAME_BYTES / 2;
         for (int from = 0; from < message.length; from += step) {
+            while (sentTransfers >= transfersMax) {
+                readFrame();
+            }
             Transfer transfer = new Transfer();
             transfer.setHandle(uint(handle));
             transfer.setMore(from + step < message.length);
@@ -199,7 +263,7 @@ final class AmqpClient implements AutoCloseable {
         }
     }
 
-    Received receive() throws IOException {
+    public Received receive() throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         Transfer first = expect(Transfer.class);
         bytes.writeBytes(payload);
@@ -215,7 +279,7 @@ final class AmqpClient implements AutoCloseable {
         return new Received(first.getDeliveryId(), buffer.array(), sections);
     }
 
-    void settle(Received message, DeliveryState state) throws IOException {
+    public void settle(Received message, DeliveryState state) throws IOException {
         Disposition disposition = new Disposition();
         disposition.setRole(Role.RECEIVER);
         disposition.setFirst(message.id);
@@ -239,17 +303,46 @@ final class AmqpClient implements AutoCloseable {
                                 .array());
     }
 
-    <T> T expect(Class<T> type) throws IOException {
-        ByteBuffer frame = ByteBuffer.wrap(in.readNBytes(in.readInt() - 4)).position(4);
-        decoder.setByteBuffer(frame);
-        Object performative = decoder.readObject();
-        payload = Arrays.copyOfRange(frame.array(), frame.position(), frame.limit());
+    /** Returns the next frame, other than a heartbeat or a flow that concerns only sends. */
+    public <T> T expect(Class<T> type) throws IOException {
+        while (unread.isEmpty()) {
+            readFrame();
+        }
+        payload = unread.element().payload;
+        Object performative = unread.remove().performative;
         readTransfers += performative instanceof Transfer ? 1 : 0;
         return assertInstanceOf(type, performative, performative::toString);
     }
 
+    private void readFrame() throws IOException {
+        ByteBuffer frame = ByteBuffer.wrap(in.readNBytes(in.readInt() - 4)).position(4);
+        if (!frame.hasRemaining()) {
+            return;
+        }
+        decoder.setByteBuffer(frame);
+        Object performative = decoder.readObject();
+        if (performative instanceof Flow flow) {
+            transfersMax = orZero(flow.getNextIncomingId()) + flow.getIncomingWindow().longValue();
+            SendingLink link = sending.get(flow.getHandle());
+            if (link != null) {
+                link.sentMax = orZero(flow.getDeliveryCount()) + flow.getLinkCredit().longValue();
+            }
+            if (link != null || flow.getHandle() == null) {
+                return;
+            }
+        }
+        unread.add(
+                new Frame(
+                        performative,
+                        Arrays.copyOfRange(frame.array(), frame.position(), frame.limit())));
+    }
+
+    private static long orZero(UnsignedInteger number) {
+        return number == null ? 0 : number.longValue();
+    }
+
     /** Closes the connection in order, and waits for the response. */
-    void disconnect() throws IOException {
+    public void disconnect() throws IOException {
         write(new Close());
         assertNull(expect(Close.class).getError());
     }

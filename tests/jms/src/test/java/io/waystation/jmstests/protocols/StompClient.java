@@ -18,25 +18,37 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Exchanges STOMP frames as text, without escaping anything. Not thread-safe. */
-final class StompClient implements AutoCloseable {
-    final Socket socket;
+public final class StompClient implements AutoCloseable {
+    private static final int CHUNK_BYTES = 1_024;
+
+    public final Socket socket;
     private final InputStream in;
 
-    record Frame(String command, Map<String, String> headers, String body) {
-        String get(String name) {
+    public record Frame(String command, Map<String, String> headers, String body) {
+        public String get(String name) {
             return headers.get(name);
         }
     }
 
     StompClient(int port) throws IOException {
-        socket = new Socket(InetAddress.getLoopbackAddress(), port);
+        this(new Socket(InetAddress.getLoopbackAddress(), port));
+    }
+
+    private StompClient(Socket socket) throws IOException {
+        this.socket = socket;
         socket.setSoTimeout(20_000);
         socket.setTcpNoDelay(true);
         in = new BufferedInputStream(socket.getInputStream());
     }
 
-    static StompClient connect(int port, String version, String... headers) throws IOException {
-        StompClient client = new StompClient(port);
+    public static StompClient connect(int port, String version, String... headers)
+            throws IOException {
+        return connect(new Socket(InetAddress.getLoopbackAddress(), port), version, headers);
+    }
+
+    public static StompClient connect(Socket socket, String version, String... headers)
+            throws IOException {
+        StompClient client = new StompClient(socket);
         client.write(
                 "CONNECT",
                 "",
@@ -46,11 +58,11 @@ final class StompClient implements AutoCloseable {
         return client;
     }
 
-    void write(String raw) throws IOException {
+    public void write(String raw) throws IOException {
         socket.getOutputStream().write(raw.getBytes(StandardCharsets.UTF_8));
     }
 
-    void write(String command, String body, String... headers) throws IOException {
+    public void write(String command, String body, String... headers) throws IOException {
         write(
                 command
                         + "\n"
@@ -61,38 +73,38 @@ final class StompClient implements AutoCloseable {
     }
 
     /** Writes a frame, and waits for its receipt, which must be the next frame. */
-    void confirm(String command, String body, String... headers) throws IOException {
+    public void confirm(String command, String body, String... headers) throws IOException {
         write(command + "\nreceipt:r", body, headers);
         assertEquals("r", expect("RECEIPT").get("receipt-id"));
     }
 
-    void send(String destination, String... bodies) throws IOException {
+    public void send(String destination, String... bodies) throws IOException {
         for (String body : bodies) {
             confirm("SEND", body, "destination:" + destination);
         }
     }
 
-    Frame expect(String command) throws IOException {
+    public Frame expect(String command) throws IOException {
         Frame frame = read();
         assertEquals(command, frame.command, frame::toString);
         return frame;
     }
 
-    Frame expectMessage(String body) throws IOException {
+    public Frame expectMessage(String body) throws IOException {
         Frame frame = expect("MESSAGE");
         assertEquals(body, frame.body);
         return frame;
     }
 
     /** Expects an ERROR frame with some text, and then the end of the connection. */
-    Frame expectError(String text) throws IOException {
+    public Frame expectError(String text) throws IOException {
         Frame error = expect("ERROR");
         assertTrue(error.body.contains(text), error.body);
         assertThrows(IOException.class, this::read);
         return error;
     }
 
-    Frame read() throws IOException {
+    public Frame read() throws IOException {
         String command = "";
         while (command.isEmpty()) {
             command = until('\n');
@@ -110,13 +122,24 @@ final class StompClient implements AutoCloseable {
 
     String until(char delimiter) throws IOException {
         ByteArrayOutputStream text = new ByteArrayOutputStream();
-        for (int next = in.read(); next != delimiter; next = in.read()) {
-            if (next < 0) {
+        byte[] chunk = new byte[CHUNK_BYTES];
+        while (true) {
+            in.mark(chunk.length);
+            int length = in.read(chunk);
+            if (length < 0) {
                 throw new EOFException();
             }
-            text.write(next);
+            int end = 0;
+            while (end < length && chunk[end] != delimiter) {
+                end++;
+            }
+            text.write(chunk, 0, end);
+            if (end < length) {
+                in.reset();
+                in.skipNBytes(end + 1L);
+                return text.toString(StandardCharsets.UTF_8);
+            }
         }
-        return text.toString(StandardCharsets.UTF_8);
     }
 
     @Override
