@@ -5,20 +5,16 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
-import io.netty.channel.socket.ChannelOutputShutdownEvent;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.ScheduledFuture;
-import io.waystation.gateway.queue.QueueContext;
 import io.waystation.gateway.queue.Queues;
 import io.waystation.gateway.session.Caller;
-import io.waystation.gateway.session.MasterAccess;
 import io.waystation.gateway.session.Sessions;
 import io.waystation.spi.access.OpenConnection;
 import io.waystation.spi.protocol.ClientConnection;
 import io.waystation.spi.protocol.ClientSession;
 import io.waystation.spi.protocol.ConnectionListener;
 import io.waystation.spi.protocol.FrameReader;
-import io.waystation.spi.protocol.ProtocolException;
 import io.waystation.spi.protocol.RequestSignature;
 import io.waystation.spi.protocol.queue.QueueConnection;
 import io.waystation.spi.protocol.queue.QueueListener;
@@ -50,9 +46,6 @@ import javax.net.ssl.SSLEngine;
 final class PluginConnection extends ChannelDuplexHandler implements ClientConnection {
     static final long DRAIN_MS = 3_000;
 
-    /** Until then, the sends of a drained client are still stored. */
-    static final long LINGER_MS = DRAIN_MS + 750;
-
     private static final Logger LOG = LoggerFactory.getLogger(PluginConnection.class);
     private static final long TICK_MS = 250;
     private static final long QUIET_TICK_MS = 1_000;
@@ -70,7 +63,7 @@ final class PluginConnection extends ChannelDuplexHandler implements ClientConne
     private final PortCounts counts;
     private final Caller caller;
     private final Sessions sessions;
-    private final LogLimiter logLimiter;
+    private final Closer closer;
     private final HeldBytes requests = new HeldBytes();
     private final HeldBytes responses = new HeldBytes();
     private final HeldBytes unsent = new HeldBytes();
@@ -80,12 +73,7 @@ final class PluginConnection extends ChannelDuplexHandler implements ClientConne
     private @Nullable ChannelHandlerContext context;
     private @Nullable ConnectionListener listener;
     private @Nullable ScheduledFuture<?> timer;
-    private @Nullable PacedReader reader;
-    private @Nullable Queues queues;
-    private @Nullable QueueListener queueListener;
-
-    private boolean isLoginRefused;
-    private boolean isCloseCounted;
+    private @Nullable QueueClient client;
     private boolean isPlaintext;
     private boolean isDraining;
     private boolean isRejected;
@@ -107,7 +95,7 @@ final class PluginConnection extends ChannelDuplexHandler implements ClientConne
         this.counts = counts;
         this.plugin = plugin;
         this.caller = caller;
-        this.logLimiter = logLimiter;
+        closer = new Closer(caller, counts, logLimiter, this::abort);
         sessions = new Sessions(setup.node(), caller);
     }
 
@@ -123,20 +111,10 @@ final class PluginConnection extends ChannelDuplexHandler implements ClientConne
             timer.cancel(false);
         }
         reportWritten(true);
-        if (reader != null) {
-            reader.onClosed();
-        }
         caller.memory().close();
         sessions.close();
-        (queues == null ? CompletableFuture.completedStage(null) : queues.abandon())
-                .thenRun(this::finish);
-    }
-
-    private void finish() {
-        if (reader != null) {
-            reader.intake.close();
-        }
-        finished.complete(null);
+        (client == null ? CompletableFuture.completedStage(null) : client.onClosed())
+                .thenRun(() -> finished.complete(null));
     }
 
     /** Completes when the socket has closed, and the client's sends are stored. Thread-safe. */
@@ -150,7 +128,7 @@ final class PluginConnection extends ChannelDuplexHandler implements ClientConne
     }
 
     int readBytesMax() {
-        return reader == null ? Integer.MAX_VALUE : reader.intake.readBytesMax();
+        return client == null ? Integer.MAX_VALUE : client.reader.intake.readBytesMax();
     }
 
     private void reportWritten(boolean isLast) {
@@ -190,46 +168,9 @@ final class PluginConnection extends ChannelDuplexHandler implements ClientConne
         caller.meter().countReceived(bytes instanceof ByteBuf buffer ? buffer.readableBytes() : 0);
         if (isRejected || listener == null) {
             ReferenceCountUtil.release(bytes);
-        } else if (reader != null) {
-            reader.onRead((ByteBuf) bytes);
         } else {
             from.fireChannelRead(bytes);
         }
-    }
-
-    /** A write has failed, so the client has gone. What it has sent is still read and stored. */
-    @Override
-    public void userEventTriggered(ChannelHandlerContext from, Object event) {
-        if (!(event instanceof ChannelOutputShutdownEvent) || reader == null) {
-            from.fireUserEventTriggered(event);
-        } else if (queues == null) {
-            abort();
-        } else {
-            if (reader.intake.isPaused() && !queues.isLeaving()) {
-                reportDropped("It left while it was paused, so its last sends may be lost", 0);
-            }
-            queues.finishSends();
-        }
-    }
-
-    @Override
-    public void read(ChannelHandlerContext from) {
-        if (reader == null || !reader.intake.isPaused()) {
-            from.read();
-        }
-    }
-
-    /** Counts the closes of a plugin, except after a client has said goodbye. */
-    @Override
-    public void close(ChannelHandlerContext from, ChannelPromise promise) {
-        if (queues != null && queues.isLost()) {
-            countClose(CloseReason.MASTER);
-        } else if (isDraining) {
-            countClose(CloseReason.STOP);
-        } else if (reader != null && (queues == null || !queues.isLeaving())) {
-            countClose(isLoginRefused ? CloseReason.ACCESS : CloseReason.VIOLATION);
-        }
-        from.close(promise);
     }
 
     @Override
@@ -240,7 +181,7 @@ final class PluginConnection extends ChannelDuplexHandler implements ClientConne
             return;
         }
         caller.meter().countSent(length);
-        LongConsumer account = reader == null ? this::addUnsent : reader::addUnsent;
+        LongConsumer account = client == null ? this::addUnsent : client.reader::addUnsent;
         account.accept(length);
         from.write(message, promise.unvoid().addListener(_ -> account.accept(-length)));
     }
@@ -266,8 +207,8 @@ final class PluginConnection extends ChannelDuplexHandler implements ClientConne
             String timeout = timeout(nowNs);
             if (!timeout.isEmpty()) {
                 reject(CloseReason.VIOLATION, timeout);
-            } else if (reader != null && channel.isOpen()) {
-                checkReader(reader);
+            } else if (client != null && channel.isOpen()) {
+                client.tick();
             }
         }
         if (channel.isOpen()) {
@@ -281,25 +222,15 @@ final class PluginConnection extends ChannelDuplexHandler implements ClientConne
             reportWritten(false);
             if (nowNs - summarizedNs >= SUMMARY_NS) {
                 summarizedNs = nowNs;
+                Queues queues = loggedIn();
                 summary = queues == null ? sessions.summarize() : queues.summarize();
                 caller.meter().sample(nowNs);
             }
         }
     }
 
-    private void checkReader(PacedReader paced) {
-        paced.tick();
-        String silence = paced.silence();
-        String stall = paced.stall();
-        if (!silence.isEmpty()) {
-            countClose(CloseReason.SILENT);
-            if (queueListener != null) {
-                queueListener.onLost(silence);
-            }
-            reject(CloseReason.SILENT, silence);
-        } else if (!stall.isEmpty()) {
-            reject(CloseReason.VIOLATION, stall);
-        }
+    private @Nullable Queues loggedIn() {
+        return client == null ? null : client.queues();
     }
 
     private boolean checkAccess() {
@@ -324,7 +255,7 @@ final class PluginConnection extends ChannelDuplexHandler implements ClientConne
                     ? "it has not begun within " + HANDSHAKE_MS + " ms"
                     : "";
         }
-        if (queues != null) {
+        if (loggedIn() != null) {
             return "";
         }
         long stallMs = caller.memory().isResponseMemoryScarce() ? SCARCE_STALL_MS : STALL_MS;
@@ -344,38 +275,7 @@ final class PluginConnection extends ChannelDuplexHandler implements ClientConne
 
     /** Logs the reason and closes the connection. */
     void reject(CloseReason reason, String detail) {
-        if (!isRejected && channel.isOpen() && logLimiter.permits()) {
-            LOG.warn("connection from {} closed: {}", caller.address(), detail);
-        }
-        abort(reason);
-    }
-
-    private void abort(CloseReason reason) {
-        countClose(reason);
-        abort();
-    }
-
-    private void countClose(CloseReason reason) {
-        if (channel.isOpen() && !isCloseCounted) {
-            isCloseCounted = true;
-            counts.countClose(reason);
-        }
-    }
-
-    private void reportDropped(String reason, long sends) {
-        Sessions.Summary client = Objects.requireNonNull(queues).summarize();
-        String description =
-                "Sends of the client at %s:%d%s%s were dropped. %s"
-                        .formatted(
-                                caller.address().getAddress().getHostAddress(),
-                                caller.address().getPort(),
-                                client.user().isEmpty() ? "" : ", user " + client.user(),
-                                client.clientId().isEmpty() ? "" : ", id " + client.clientId(),
-                                reason);
-        counts.countDropped(sends, description);
-        if (logLimiter.permits()) {
-            LOG.warn("{}", description.replaceAll("\\p{Cntrl}", " "));
-        }
+        closer.reject(reason, detail);
     }
 
     /** Closes the socket without asking the plugin's handlers, which could delay that. */
@@ -391,24 +291,17 @@ final class PluginConnection extends ChannelDuplexHandler implements ClientConne
      * Asks the client to leave, and closes the connection if it has not after a while. Thread-safe.
      */
     void drain() {
-        caller.loop()
-                .execute(() -> {
-                    isDraining = true;
-                    caller.loop()
-                            .schedule(
-                                    () -> abort(CloseReason.STOP), DRAIN_MS, TimeUnit.MILLISECONDS);
-                    caller.loop().schedule(this::giveUpSends, LINGER_MS, TimeUnit.MILLISECONDS);
-                    if (queues != null) {
-                        queues.finishSends();
-                    }
-                    notifyDrain();
-                });
+        caller.loop().execute(this::beginDrain);
     }
 
-    private void giveUpSends() {
-        if (queues != null) {
-            queues.abort("the node or its plugin stopped");
+    private void beginDrain() {
+        isDraining = true;
+        caller.loop()
+                .schedule(() -> closer.close(CloseReason.STOP), DRAIN_MS, TimeUnit.MILLISECONDS);
+        if (client != null) {
+            client.drain();
         }
+        notifyDrain();
     }
 
     private void notifyDrain() {
@@ -449,7 +342,7 @@ final class PluginConnection extends ChannelDuplexHandler implements ClientConne
 
     /** Closes the connection for an operator. Thread-safe. */
     void disconnect() {
-        caller.loop().execute(() -> abort(CloseReason.OPERATOR));
+        caller.loop().execute(() -> closer.close(CloseReason.OPERATOR));
     }
 
     @Override
@@ -484,8 +377,17 @@ final class PluginConnection extends ChannelDuplexHandler implements ClientConne
             throw new IllegalArgumentException(
                     "The buffer is the node's io.netty.buffer.ByteBuf, not " + type.getName());
         }
-        reader = new PacedReader(channel, setup.memory(), in -> decoder.accept(type.cast(in)));
-        return reader;
+        return pace(in -> decoder.accept(type.cast(in))).reader;
+    }
+
+    private QueueClient pace(Consumer<ByteBuf> decoder) {
+        QueueClient added = new QueueClient(caller, setup, counts, closer, decoder);
+        client = added;
+        if (isDraining) {
+            added.drain();
+        }
+        channel.pipeline().addAfter(Objects.requireNonNull(context).name(), null, added);
+        return added;
     }
 
     @Override
@@ -501,35 +403,16 @@ final class PluginConnection extends ChannelDuplexHandler implements ClientConne
     @Override
     public QueueConnection queues(
             QueueLogin login, @Nullable RequestSignature signature, QueueListener events) {
-        MasterAccess access;
-        try {
-            access = sessions.logIn(signature);
-        } catch (ProtocolException e) {
-            isLoginRefused = true;
-            throw e;
-        }
-        if (reader == null) {
-            readFrames(ByteBuf.class, this::passDown);
-        }
-        PacedReader paced = Objects.requireNonNull(reader);
-        paced.outflow.open();
-        queueListener = events;
-        queues =
-                new Queues(
-                        access,
-                        login,
-                        events,
-                        new QueueContext(
-                                paced.intake,
-                                paced.outflow,
-                                setup.features(),
-                                this::reportDropped));
-        return queues;
+        return (client == null ? pace(this::passDown) : client)
+                .logIn(() -> sessions.logIn(signature), login, events);
     }
 
+    /** The decoder of a plugin that has its own in the pipeline. */
     private void passDown(ByteBuf bytes) {
-        if (bytes.isReadable() && Objects.requireNonNull(reader).mayDecode(0)) {
-            Objects.requireNonNull(context).fireChannelRead(bytes.readBytes(bytes.readableBytes()));
+        if (client != null && bytes.isReadable() && client.reader.mayDecode(0)) {
+            channel.pipeline()
+                    .context(client)
+                    .fireChannelRead(bytes.readBytes(bytes.readableBytes()));
         }
     }
 
@@ -544,11 +427,11 @@ final class PluginConnection extends ChannelDuplexHandler implements ClientConne
 
     @Override
     public void addResponseBytes(long delta) {
-        if (reader == null) {
+        if (client == null) {
             responses.add(delta);
             caller.memory().addResponseBytes(delta);
         } else {
-            reader.outflow.addHeldByPlugin(delta);
+            client.reader.outflow.addHeldByPlugin(delta);
         }
     }
 }

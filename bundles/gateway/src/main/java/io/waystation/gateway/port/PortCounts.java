@@ -3,8 +3,11 @@ package io.waystation.gateway.port;
 import io.waystation.gateway.session.CallCounts;
 import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.management.PluginMetric;
+import io.waystation.wire.net.LogLimiter;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.util.EnumMap;
 import java.util.List;
@@ -15,6 +18,8 @@ import java.util.concurrent.TimeUnit;
 
 /** Counts what has happened to the clients of one protocol. Thread-safe. */
 final class PortCounts {
+    private static final Logger LOG = LoggerFactory.getLogger(PortCounts.class);
+
     /** How long the alarm lasts after the latest dropped send. */
     private static final long ALARM_NS = TimeUnit.MINUTES.toNanos(10);
 
@@ -22,9 +27,10 @@ final class PortCounts {
 
     private final String protocol;
     private final Map<CloseReason, Long> closes = new EnumMap<>(CloseReason.class);
+    private final LogLimiter logLimiter = new LogLimiter();
     private long droppedSends;
     private long droppedNs;
-    private @Nullable String latestDrop;
+    private @Nullable ReplicaAlarm latestDrop;
 
     PortCounts(String protocol) {
         this.protocol = protocol;
@@ -38,14 +44,15 @@ final class PortCounts {
     synchronized void countDropped(long sends, String description) {
         droppedSends += sends;
         droppedNs = System.nanoTime();
-        latestDrop = description;
+        latestDrop = new ReplicaAlarm("SENDS_DROPPED", protocol, droppedSends, description);
+        if (logLimiter.permits()) {
+            LOG.warn("{}", latestDrop.message());
+        }
     }
 
     synchronized Optional<ReplicaAlarm> alarm() {
-        return latestDrop == null || System.nanoTime() - droppedNs > ALARM_NS
-                ? Optional.empty()
-                : Optional.of(
-                        new ReplicaAlarm("SENDS_DROPPED", protocol, droppedSends, latestDrop));
+        return Optional.ofNullable(latestDrop)
+                .filter(_ -> System.nanoTime() - droppedNs < ALARM_NS);
     }
 
     synchronized List<PluginMetric> metrics() {
