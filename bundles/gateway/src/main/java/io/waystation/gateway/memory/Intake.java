@@ -127,6 +127,11 @@ public final class Intake {
         return memory.blocked.hasRoomFor(bytes);
     }
 
+    /** Returns whether something that cannot wait elsewhere may count as blocked. */
+    public boolean mayBlock(long bytes) {
+        return bytes <= SMALL_BYTES || !memory.blocked.isOverdrawn();
+    }
+
     /** Implements {@link io.waystation.spi.protocol.queue.QueueConnection#sendWindowBytes}. */
     public long sendWindowBytes() {
         return memory.blockedShareBytes() / 2;

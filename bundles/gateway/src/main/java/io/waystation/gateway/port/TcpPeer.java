@@ -16,6 +16,7 @@ import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
+import java.lang.reflect.Method;
 import java.nio.channels.SelectableChannel;
 
 /**
@@ -47,7 +48,17 @@ final class TcpPeer {
                             FunctionDescriptor.of(
                                     JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT, ADDRESS, ADDRESS));
 
+    private static final Method DESCRIPTOR = descriptorMethod();
+
     private TcpPeer() {}
+
+    private static Method descriptorMethod() {
+        try {
+            return Class.forName("sun.nio.ch.SelChImpl").getMethod("getFDVal");
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("The descriptors of sockets cannot be read", e);
+        }
+    }
 
     /** Makes the kernel probe the peer while the connection is idle. */
     static void probe(Channel channel) {
@@ -63,11 +74,7 @@ final class TcpPeer {
     static boolean hasVanished(Channel channel) {
         SelectableChannel socket = ((NioSocketChannel) channel).unsafe().ch();
         try (Arena arena = Arena.ofConfined()) {
-            int descriptor =
-                    (int)
-                            Class.forName("sun.nio.ch.SelChImpl")
-                                    .getMethod("getFDVal")
-                                    .invoke(socket);
+            int descriptor = (int) DESCRIPTOR.invoke(socket);
             MemorySegment info = arena.allocate(INFO_BYTES, Integer.BYTES);
             MemorySegment length = arena.allocateFrom(JAVA_INT, INFO_BYTES);
             return (int) GETSOCKOPT.invokeExact(descriptor, IPPROTO_TCP, TCP_INFO, info, length)

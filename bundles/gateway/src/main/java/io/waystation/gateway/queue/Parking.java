@@ -3,7 +3,6 @@ package io.waystation.gateway.queue;
 import io.waystation.gateway.memory.Intake;
 
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 
 /**
@@ -36,13 +35,18 @@ final class Parking {
     }
 
     void park(SendLine line) {
-        List<Step> steps = List.copyOf(line.unparked);
-        line.unparked.clear();
-        for (Step step : steps) {
-            if (!(step instanceof Send send && uploadEarly(send))) {
-                step.charge(intake, true);
-            }
+        line.unparked.removeIf(this::tryToPark);
+    }
+
+    private boolean tryToPark(Step step) {
+        if (step instanceof Send send && uploadEarly(send)) {
+            return true;
         }
+        boolean mayBlock = intake.mayBlock(step.memoryBytes());
+        if (mayBlock) {
+            step.charge(intake, true);
+        }
+        return mayBlock;
     }
 
     /** Returns the memory of a body that the master has now. */
