@@ -7,6 +7,7 @@ import io.waystation.spi.protocol.queue.QueueConnection;
 import io.waystation.spi.protocol.queue.QueueMessage;
 import io.waystation.spi.protocol.queue.QueueSender;
 
+import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.command.MessageId;
 import org.apache.activemq.command.ProducerAck;
@@ -28,13 +29,30 @@ final class Producers {
     private static final int PRODUCERS_MAX = 20_000;
 
     private final Client client;
-    private final Map<Long, QueueSender> bySession = new HashMap<>();
+    private final Map<Long, Line> bySession = new HashMap<>();
+
+    /**
+     * The lines of closed sessions whose asynchronous sends are unconfirmed. A program that opens a
+     * session for each send continues on them, and so keeps its order while a destination is full.
+     */
+    private final Map<ActiveMQDestination, Line> orphans = new HashMap<>();
 
     /** Orders the commands that belong to no session that sends. It is never blocked. */
     private final QueueSender common;
 
     /** The producers that wait for a {@link ProducerAck} when their window is full. */
     private final Map<ProducerId, ProducerInfo> windowed = new HashMap<>();
+
+    private static final class Line {
+        final QueueSender sender;
+        final ActiveMQDestination firstDestination;
+        int unconfirmed;
+
+        Line(QueueSender sender, ActiveMQDestination firstDestination) {
+            this.sender = sender;
+            this.firstDestination = firstDestination;
+        }
+    }
 
     Producers(Client client) {
         this.client = client;
@@ -43,7 +61,8 @@ final class Producers {
 
     /** Returns the sender whose earlier sends a command of a session must follow. */
     QueueSender orderOf(@Nullable Long session) {
-        return bySession.getOrDefault(session, common);
+        Line line = bySession.get(session);
+        return line == null ? common : line.sender;
     }
 
     CompletionStage<Void> add(ProducerInfo info) {
@@ -66,7 +85,10 @@ final class Producers {
     }
 
     void removeSession(long session) {
-        bySession.remove(session);
+        Line line = bySession.remove(session);
+        if (line != null && line.unconfirmed > 0) {
+            orphans.putIfAbsent(line.firstDestination, line);
+        }
         windowed.keySet().removeIf(producer -> producer.getSessionId() == session);
     }
 
@@ -86,16 +108,34 @@ final class Producers {
         if (work != null) {
             return work.transaction.send(copies);
         }
-        long session = message.getProducerId() == null ? 0 : message.getProducerId().getSessionId();
-        QueueSender sender = bySession.get(session);
-        if (sender == null) {
-            Client.checkRoom(bySession, QueueConnection.SENDERS, "sessions that send");
-            sender = client.queues().sender(session);
-            bySession.put(session, sender);
+        Line line = lineOf(message);
+        if (message.isResponseRequired()) {
+            return line.sender.send(copies, tokenOf(message));
         }
-        return message.isResponseRequired()
-                ? sender.send(copies, tokenOf(message))
-                : sender.sendOrWait(copies, () -> true);
+        line.unconfirmed++;
+        return line.sender
+                .sendOrWait(copies, () -> true)
+                .whenComplete((_, _) -> {
+                    if (--line.unconfirmed == 0) {
+                        orphans.remove(line.firstDestination, line);
+                    }
+                });
+    }
+
+    private Line lineOf(Message message) {
+        long session = message.getProducerId() == null ? 0 : message.getProducerId().getSessionId();
+        Line line = bySession.get(session);
+        if (line == null) {
+            Client.checkRoom(bySession, QueueConnection.SENDERS, "sessions that send");
+            // A token needs the sender with its session's number.
+            line = message.isResponseRequired() ? null : orphans.get(message.getDestination());
+            line =
+                    line != null
+                            ? line
+                            : new Line(client.queues().sender(session), message.getDestination());
+            bySession.put(session, line);
+        }
+        return line;
     }
 
     /**

@@ -20,7 +20,6 @@ public final class Intake {
     private static final int READ_BYTES_MAX = 64 << 10;
 
     private static final int SHORT_READ_BYTES_MAX = 8 << 10;
-    private static final long BLOCKED_BYTES_MAX = 64 << 20;
 
     /** A client that sends less between two ticks is too slow to keep the turn. */
     private static final long TRICKLE_BYTES = 256 << 10;
@@ -73,7 +72,9 @@ public final class Intake {
 
     /** Returns the limit on the next read, by which each connection can exceed its allowance. */
     public int readBytesMax() {
-        return memory.requests.isShort() ? SHORT_READ_BYTES_MAX : READ_BYTES_MAX;
+        return memory.requests.isShort() || memory.blocked.isOverdrawn()
+                ? SHORT_READ_BYTES_MAX
+                : READ_BYTES_MAX;
     }
 
     /** Records the bytes that have not been handled yet. Call it after each round of decoding. */
@@ -122,9 +123,13 @@ public final class Intake {
         reviewSoon();
     }
 
-    /** Returns whether a send can wait in memory without making that short. */
+    /** Returns whether a send can wait in memory without bringing the connection near a pause. */
     public boolean hasRoomToBlock(long bytes) {
-        return memory.blocked.hasRoomFor(bytes);
+        return blocked.bytes() + bytes <= sendWindowBytes();
+    }
+
+    public boolean isBlockedMemoryShort() {
+        return memory.blocked.isShort();
     }
 
     /** Returns whether something that cannot wait elsewhere may count as blocked. */
@@ -134,7 +139,7 @@ public final class Intake {
 
     /** Implements {@link io.waystation.spi.protocol.queue.QueueConnection#sendWindowBytes}. */
     public long sendWindowBytes() {
-        return memory.blockedShareBytes() / 2;
+        return Math.min(memory.blockedShareBytes(), memory.blockedBytesMax()) / 2;
     }
 
     /** Resumes reading after the current task, if what has paused it may have changed. */
@@ -235,8 +240,8 @@ public final class Intake {
             // Others wait for this frame, so only the frame before it may delay it.
             return unconfirmedBytes > SMALL_BYTES;
         }
-        long blockedMax = memory.blocked.isShort() ? memory.blockedShareBytes() : BLOCKED_BYTES_MAX;
-        long window = memory.requests.isShort() ? SMALL_BYTES : Math.min(WINDOW_BYTES, blockedMax);
+        long blockedMax = memory.blockedBytesMax();
+        long window = Math.min(blockedMax, memory.requests.isShort() ? SMALL_BYTES : WINDOW_BYTES);
         return unconfirmedBytes > window
                 || blocked.bytes() > blockedMax
                 || isBackedUp.getAsBoolean();

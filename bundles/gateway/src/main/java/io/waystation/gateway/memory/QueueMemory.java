@@ -22,6 +22,7 @@ public final class QueueMemory {
     /** How many copies of a message exist while it is converted. */
     static final int COPIES = 3;
 
+    private static final long BLOCKED_BYTES_MAX = 64 << 20;
     private static final long CONSUMER_BYTES_MIN = 4 << 10;
 
     /** Incomplete frames, and sends that are being stored. */
@@ -47,6 +48,19 @@ public final class QueueMemory {
     long blockedShareBytes() {
         return Math.clamp(
                 blocked.limitBytes / Math.max(1, connections.get()), SMALL_BYTES, WINDOW_BYTES);
+    }
+
+    /**
+     * Returns the blocked bytes above which a connection is paused now. It falls as the pool fills,
+     * because any number of connections may leave their share behind.
+     */
+    long blockedBytesMax() {
+        if (!blocked.isShort()) {
+            return BLOCKED_BYTES_MAX;
+        } else if (!blocked.isOverdrawn()) {
+            return blockedShareBytes();
+        }
+        return blocked.usedBytes() < 2 * blocked.overdrawnBytes() ? SMALL_BYTES : 0;
     }
 
     /** Returns a consumer's byte credit. All consumers may use theirs at the same moment. */

@@ -79,13 +79,16 @@ final class PacedReader implements FrameReader {
         outflow.tick();
     }
 
-    /** Returns why the client counts as gone, or an empty string. */
+    /** Returns what TCP knows of a client from which nothing has been read lately. */
+    TcpPeer.State peer() {
+        boolean isDue = intake.isPaused() || unreadSeconds * 1_000L >= TcpPeer.SILENCE_MS / 2;
+        return isDue ? TcpPeer.stateOf(channel) : TcpPeer.State.CONNECTED;
+    }
+
+    /** Returns which heartbeats the client has missed, or an empty string. */
     String silence() {
-        if ((silentSeconds - 1) * 1_000L >= silenceMsMax) {
-            return "the client has sent no heartbeat for " + silenceMsMax + " ms";
-        }
-        return unreadSeconds * 1_000L >= TcpPeer.SILENCE_MS / 2 && TcpPeer.hasVanished(channel)
-                ? "the client's machine has not responded for " + TcpPeer.SILENCE_MS + " ms"
+        return (silentSeconds - 1) * 1_000L >= silenceMsMax
+                ? "the client has sent no heartbeat for " + silenceMsMax + " ms"
                 : "";
     }
 

@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 final class PluginServer {
     private static final Logger LOG = LoggerFactory.getLogger(PluginServer.class);
     static final int CONNECTIONS_MAX = 20_000;
-    private static final long STOP_MS = PluginConnection.DRAIN_MS + 1_000;
+    private static final long STOP_MS = QueueClient.STOP_MS + 1_000;
 
     private final String name;
     private final Plugin plugin;

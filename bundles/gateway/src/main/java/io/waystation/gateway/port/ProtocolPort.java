@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 
 /**
  * The listening socket of one protocol, which follows the installed plugins and the operator's
- * choice. Thread-safe; only {@link #remove} and {@link #close} block.
+ * choice. Thread-safe; only {@link #remove} blocks.
  */
 @SuppressWarnings({"FutureReturnValueIgnored", "ReferenceEquality"})
 final class ProtocolPort {
@@ -88,14 +88,12 @@ final class ProtocolPort {
         stopping.forEach(PluginServer::awaitStopped);
     }
 
-    void close() {
-        List<PluginServer> stopping;
-        synchronized (this) {
-            isClosed = true;
-            stopping = List.copyOf(servers);
-            reconcile();
-        }
-        stopping.forEach(PluginServer::awaitStopped);
+    /** Starts to drain the connections, and returns the servers that are stopping. */
+    synchronized List<PluginServer> close() {
+        isClosed = true;
+        List<PluginServer> stopping = List.copyOf(servers);
+        reconcile();
+        return stopping;
     }
 
     private boolean isWanted() {

@@ -130,6 +130,8 @@ public final class ProtocolPorts implements OpenConnections, AutoCloseable {
     @Override
     public void close() {
         timer.cancel(false);
-        ports.values().forEach(ProtocolPort::close);
+        List<PluginServer> stopping =
+                ports.values().stream().flatMap(port -> port.close().stream()).toList();
+        stopping.forEach(PluginServer::awaitStopped);
     }
 }

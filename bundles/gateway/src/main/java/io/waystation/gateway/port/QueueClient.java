@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -30,8 +29,8 @@ import java.util.function.Supplier;
  */
 @SuppressWarnings("FutureReturnValueIgnored")
 final class QueueClient extends ChannelDuplexHandler {
-    /** Until then, the sends of a drained client are still stored. */
-    private static final long LINGER_MS = PluginConnection.DRAIN_MS + 750;
+    /** How long a stopping plugin still stores its clients' sends. */
+    static final long STOP_MS = 10_000;
 
     final PacedReader reader;
 
@@ -100,11 +99,15 @@ final class QueueClient extends ChannelDuplexHandler {
         } else if (queues == null) {
             from.close();
         } else {
-            if (reader.intake.isPaused() && !queues.isLeaving()) {
-                onDropped("It left while it was paused, so its last sends may be lost", 0);
-            }
-            queues.finishSends();
+            onReset(queues);
         }
+    }
+
+    private void onReset(Queues open) {
+        if (reader.intake.isPaused() && !open.isLeaving()) {
+            onDropped("It reset its connection while that was paused", 0);
+        }
+        open.noteGone();
     }
 
     @Override
@@ -120,7 +123,16 @@ final class QueueClient extends ChannelDuplexHandler {
     /** Call it once a second. */
     void tick() {
         reader.tick();
-        String silence = reader.silence();
+        TcpPeer.State peer = reader.peer();
+        if (queues != null && peer == TcpPeer.State.CLOSED) {
+            queues.noteGone();
+        } else if (queues != null && peer == TcpPeer.State.RESET) {
+            onReset(queues);
+        }
+        String silence =
+                peer == TcpPeer.State.VANISHED
+                        ? "the client's machine has not responded for " + TcpPeer.SILENCE_MS + " ms"
+                        : reader.silence();
         String stall = reader.stall();
         if (!silence.isEmpty()) {
             closer.count(CloseReason.SILENT);
@@ -136,14 +148,8 @@ final class QueueClient extends ChannelDuplexHandler {
     /** Stores the sends that wait, as far as that is possible before the plugin stops. */
     void drain() {
         pluginReason = CloseReason.STOP;
-        Queues open = queues;
-        if (open != null) {
-            open.finishSends();
-            caller.loop()
-                    .schedule(
-                            () -> open.abort("the node or its plugin stopped"),
-                            LINGER_MS,
-                            TimeUnit.MILLISECONDS);
+        if (queues != null) {
+            queues.stop(PluginConnection.DRAIN_MS + 250, STOP_MS);
         }
     }
 
@@ -158,8 +164,9 @@ final class QueueClient extends ChannelDuplexHandler {
         Sessions.Summary client = Objects.requireNonNull(queues).summarize();
         counts.countDropped(
                 sends,
-                "Sends of the client at %s:%d%s%s were dropped. %s"
+                "%s of the client at %s:%d%s%s may be lost. %s"
                         .formatted(
+                                sends > 1 ? sends + " sends" : "Sends",
                                 caller.address().getAddress().getHostAddress(),
                                 caller.address().getPort(),
                                 client.user().isEmpty() ? "" : ", user " + client.user(),

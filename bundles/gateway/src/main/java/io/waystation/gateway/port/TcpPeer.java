@@ -36,10 +36,14 @@ final class TcpPeer {
     // The option, and the fields of struct tcp_info.
     private static final int IPPROTO_TCP = 6;
     private static final int TCP_INFO = 11;
+    private static final int STATE = 0;
     private static final int RETRANSMITS = 2;
     private static final int PROBES = 3;
     private static final int LAST_ACK_RECEIVED_MS = 56;
     private static final int INFO_BYTES = 64;
+
+    private static final byte TCP_CLOSE = 7;
+    private static final byte TCP_CLOSE_WAIT = 8;
 
     private static final MethodHandle GETSOCKOPT =
             Linker.nativeLinker()
@@ -49,6 +53,19 @@ final class TcpPeer {
                                     JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT, ADDRESS, ADDRESS));
 
     private static final Method DESCRIPTOR = descriptorMethod();
+
+    enum State {
+        CONNECTED,
+
+        /** The peer has closed its socket, and all of its bytes have arrived. */
+        CLOSED,
+
+        /** The peer has discarded its socket, with what it had not transmitted. */
+        RESET,
+
+        /** The peer has acknowledged nothing for a minute. */
+        VANISHED
+    }
 
     private TcpPeer() {}
 
@@ -70,20 +87,31 @@ final class TcpPeer {
                         NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPINTERVAL), PROBE_SECONDS);
     }
 
-    /** Returns whether the peer of an open channel has acknowledged nothing for a minute. */
-    static boolean hasVanished(Channel channel) {
+    /** Returns the state of an open channel's peer. */
+    static State stateOf(Channel channel) {
         SelectableChannel socket = ((NioSocketChannel) channel).unsafe().ch();
         try (Arena arena = Arena.ofConfined()) {
             int descriptor = (int) DESCRIPTOR.invoke(socket);
             MemorySegment info = arena.allocate(INFO_BYTES, Integer.BYTES);
             MemorySegment length = arena.allocateFrom(JAVA_INT, INFO_BYTES);
-            return (int) GETSOCKOPT.invokeExact(descriptor, IPPROTO_TCP, TCP_INFO, info, length)
-                            == 0
-                    && Math.max(info.get(JAVA_BYTE, RETRANSMITS), info.get(JAVA_BYTE, PROBES))
-                            >= UNANSWERED_MIN
-                    && info.get(JAVA_INT, LAST_ACK_RECEIVED_MS) >= SILENCE_MS;
+            int result =
+                    (int) GETSOCKOPT.invokeExact(descriptor, IPPROTO_TCP, TCP_INFO, info, length);
+            return result == 0 ? decode(info) : State.CONNECTED;
         } catch (Throwable e) {
             throw new IllegalStateException("The state of a socket cannot be read", e);
         }
+    }
+
+    private static State decode(MemorySegment info) {
+        int unanswered = Math.max(info.get(JAVA_BYTE, RETRANSMITS), info.get(JAVA_BYTE, PROBES));
+        return switch (info.get(JAVA_BYTE, STATE)) {
+            case TCP_CLOSE -> State.RESET;
+            case TCP_CLOSE_WAIT -> State.CLOSED;
+            default ->
+                    unanswered >= UNANSWERED_MIN
+                                    && info.get(JAVA_INT, LAST_ACK_RECEIVED_MS) >= SILENCE_MS
+                            ? State.VANISHED
+                            : State.CONNECTED;
+        };
     }
 }

@@ -1,16 +1,21 @@
 package io.waystation.gateway.queue;
 
+import io.waystation.gateway.memory.Intake;
 import io.waystation.gateway.memory.Outflow;
 import io.waystation.gateway.session.Caller;
 import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.protocol.queue.QueueException;
 import io.waystation.wire.WireException;
+import io.waystation.wire.jms.JmsField;
 import io.waystation.wire.jms.JmsFields;
 import io.waystation.wire.jms.JmsOperation;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
@@ -18,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * What the parts of one connection share: its link, its numbers, and the accounts of its calls and
@@ -31,10 +37,12 @@ final class Calls {
 
     final HomeLink link;
     final Caller caller;
+    final Intake intake;
     final Outflow outflow;
     final Parking parking;
     final boolean hasVendorSyntax;
     private final ClusterFeatures features;
+    private final Supplier<HomeLink> newCourier;
     private final List<Runnable> onIdle = new ArrayList<>();
 
     /**
@@ -44,16 +52,69 @@ final class Calls {
 
     private long heldBytes;
     private int unfinished;
-    private boolean isLeaving;
-    private boolean isAbandoned;
+    private @Nullable HomeLink courier;
+    private Presence presence = Presence.PRESENT;
+    private boolean isStopping;
 
-    Calls(HomeLink link, Caller caller, QueueContext context, boolean hasVendorSyntax) {
+    /** How far the client has left. It only advances. */
+    enum Presence {
+        PRESENT,
+
+        /** The client will send nothing more. */
+        LEAVING,
+
+        /** It also hears nothing more. */
+        GONE,
+
+        /** It has been gone for so long that only its sends may still wait. */
+        OVERDUE
+    }
+
+    Calls(
+            HomeLink link,
+            Supplier<HomeLink> newCourier,
+            Caller caller,
+            QueueContext context,
+            boolean hasVendorSyntax) {
         this.link = link;
+        this.newCourier = newCourier;
         this.caller = caller;
         this.hasVendorSyntax = hasVendorSyntax;
         outflow = context.outflow();
-        parking = new Parking(context.intake());
+        intake = context.intake();
+        parking = new Parking(intake);
         features = context.features();
+    }
+
+    /**
+     * Returns a second link, for sends that must outlive the first. It belongs to no client, so it
+     * holds no consumer or client id, and nobody takes it over.
+     */
+    HomeLink courier() {
+        if (courier == null || !courier.isUsable()) {
+            courier = newCourier.get();
+        }
+        return courier;
+    }
+
+    CompletableFuture<Void> dismissCourier() {
+        return courier == null ? CompletableFuture.completedFuture(null) : courier.disconnect();
+    }
+
+    /** Makes the master answer the sends that a rate limit delays, and accept all that wait. */
+    void noteStopping() {
+        isStopping = true;
+        Stream.of(link, courier)
+                .filter(Objects::nonNull)
+                .forEach(each ->
+                        each.call(
+                                JmsOperation.HEARTBEAT,
+                                new JmsFields().with(JmsField.UNLIMITED, true)));
+    }
+
+    /** Returns whether only the master's disk can still keep the sends that wait. */
+    boolean cannotKeepSends() {
+        return isStopping || (isAbandoned() && intake.isBlockedMemoryShort());
     }
 
     boolean mayShareUploads() {
@@ -165,7 +226,7 @@ final class Calls {
     boolean hold(long bytes) {
         boolean hasRoom =
                 heldBytes + bytes <= HELD_BYTES_MAX
-                        && !isAbandoned
+                        && !isAbandoned()
                         && caller.memory().reserveRequestBytes(bytes);
         heldBytes += hasRoom ? bytes : 0;
         return hasRoom;
@@ -173,27 +234,21 @@ final class Calls {
 
     void releaseHeld(long bytes) {
         heldBytes -= bytes;
-        if (!isAbandoned) {
+        if (!isAbandoned()) {
             caller.memory().reserveRequestBytes(-bytes);
         }
     }
 
-    /** Returns whether the client will send nothing more, or its socket has closed. */
-    boolean isLeaving() {
-        return isLeaving || isAbandoned;
+    boolean hasReached(Presence stage) {
+        return presence.compareTo(stage) >= 0;
     }
 
-    void noteLeaving() {
-        isLeaving = true;
+    void advanceTo(Presence stage) {
+        presence = hasReached(stage) ? presence : stage;
     }
 
     boolean isAbandoned() {
-        return isAbandoned;
-    }
-
-    /** Notes that the client has gone, with its share of the memory. */
-    void abandon() {
-        isAbandoned = true;
+        return hasReached(Presence.GONE);
     }
 
     /** Returns the result of a call, also if it has failed at once. */

@@ -2,6 +2,7 @@ package io.waystation.gateway.queue;
 
 import io.waystation.spi.protocol.queue.QueueAddress;
 import io.waystation.spi.protocol.queue.QueueConnection;
+import io.waystation.spi.protocol.queue.QueueException;
 
 import org.jspecify.annotations.Nullable;
 
@@ -49,7 +50,7 @@ final class DeferredCall<T> extends Step {
         CompletionStage<T> stage;
         try {
             line.requireRunning();
-            stage = Objects.requireNonNull(due).get();
+            stage = line.hasLink() ? Objects.requireNonNull(due).get() : skip();
         } catch (RuntimeException e) {
             stage = CompletableFuture.failedStage(e);
         }
@@ -61,5 +62,14 @@ final class DeferredCall<T> extends Step {
                 result.completeExceptionally(thrown);
             }
         });
+    }
+
+    /** The messages of a skipped acknowledgement are redelivered, so it need not end the client. */
+    private CompletionStage<T> skip() {
+        return isAcknowledgement
+                ? CompletableFuture.completedStage(null)
+                : CompletableFuture.failedStage(
+                        new QueueException(
+                                QueueException.Reason.ILLEGAL_STATE, "The connection has ended"));
     }
 }

@@ -42,6 +42,9 @@ final class HomeLink {
     /** Long, because heartbeats detect a dead master earlier. */
     private static final long REQUEST_TIMEOUT_MS = 300_000;
 
+    private static final WireException ENDED =
+            JmsError.RECONNECT.exception("The connection to the master has ended");
+
     /** Completes with the response to the first {@code CONNECT}. */
     final CompletableFuture<JmsFields> opened = new CompletableFuture<>();
 
@@ -70,15 +73,18 @@ final class HomeLink {
     private String problem = "no master is known";
     private boolean isRewinding;
 
+    /** Why the link takes no further request; null while it does. */
+    private @Nullable WireException refusal;
+
     interface Events {
         /** Called for each new socket, on which no consumer has credit. */
-        void onConnected();
+        default void onConnected() {}
 
-        void onPush(JmsFields item);
+        default void onPush(JmsFields item) {}
 
-        void onHeartbeat(CompletableFuture<?> response);
+        default void onHeartbeat(HomeLink link, CompletableFuture<?> response) {}
 
-        void onLost(String reason);
+        default void onLost(String reason) {}
     }
 
     private final class Call extends QueuedRequest {
@@ -120,6 +126,11 @@ final class HomeLink {
     /** Queues a request. One that is bound to its socket never completes if that is lost. */
     CompletableFuture<JmsFields> call(JmsOperation operation, JmsFields fields) {
         runDeferred();
+        if (refusal != null) {
+            return carriesMessages(operation)
+                    ? CompletableFuture.failedFuture(refusal)
+                    : new CompletableFuture<>();
+        }
         Call call = requests.add(operation, fields);
         transmit();
         return call.response;
@@ -142,17 +153,10 @@ final class HomeLink {
         }
     }
 
-    /** Runs an action after a pause, unless the link has ended by then. */
+    /** Runs an action after a pause, unless the thread is ending. */
     void after(long delayMs, Runnable action) {
-        if (!ended.isDone() && !loop.isShuttingDown()) {
-            loop.schedule(
-                    () -> {
-                        if (!ended.isDone()) {
-                            action.run();
-                        }
-                    },
-                    delayMs,
-                    TimeUnit.MILLISECONDS);
+        if (!loop.isShuttingDown()) {
+            loop.schedule(action, delayMs, TimeUnit.MILLISECONDS);
         }
     }
 
@@ -160,10 +164,39 @@ final class HomeLink {
         return socket != null;
     }
 
-    /** Closes the socket for good. Unanswered requests never complete. */
+    /** Returns whether the link still takes requests. */
+    boolean isUsable() {
+        return refusal == null;
+    }
+
+    /** Ends the connection at the master, after the earlier requests. */
+    CompletableFuture<Void> disconnect() {
+        call(JmsOperation.DISCONNECT, new JmsFields()).whenComplete((_, _) -> end());
+        refusal = Objects.requireNonNullElse(refusal, ENDED);
+        return ended;
+    }
+
+    /**
+     * Closes the socket for good. Unanswered requests with messages fail with {@code RECONNECT}, so
+     * that they can be repeated on another link. The others never complete.
+     */
     void end() {
+        end(ENDED);
+    }
+
+    private void end(WireException cause) {
+        refusal = cause;
         detach("the connection has ended");
+        for (Call call : requests.removeAll()) {
+            if (carriesMessages(call.operation())) {
+                call.fail(cause);
+            }
+        }
         ended.complete(null);
+    }
+
+    private static boolean carriesMessages(JmsOperation operation) {
+        return operation == JmsOperation.SEND || operation == JmsOperation.WRITE_CHUNK;
     }
 
     private void tick() {
@@ -192,7 +225,7 @@ final class HomeLink {
         } else if (socket != null
                 && nowNs - heartbeatNs > TimeUnit.MILLISECONDS.toNanos(HEARTBEAT_MS)) {
             heartbeatNs = nowNs;
-            events.onHeartbeat(call(JmsOperation.HEARTBEAT, new JmsFields()));
+            events.onHeartbeat(this, call(JmsOperation.HEARTBEAT, new JmsFields()));
         }
         after(socket == null ? RETRY_MS : TICK_MS, this::tick);
     }
@@ -248,8 +281,8 @@ final class HomeLink {
             // A restarted master may not have loaded its users or its feature level yet.
             detach(message);
         } else {
-            end();
             opened.completeExceptionally(error.exception(message));
+            end(error == JmsError.LIMIT_EXCEEDED ? ENDED : error.exception(message));
         }
     }
 
@@ -286,15 +319,15 @@ final class HomeLink {
             detach(failure == null ? "" : String.valueOf(failure.getMessage()));
             return;
         }
-        if (failure instanceof WireException refusal && call.isInDoubtAfter(refusal)) {
-            lose("a repeated request was refused: " + refusal.getMessage());
+        if (failure instanceof WireException denial && call.isInDoubtAfter(denial)) {
+            lose("a repeated request was refused: " + denial.getMessage());
             return;
         }
         heardNs = System.nanoTime();
         call.hasFailed = response == null;
         requests.answered(call);
-        if (failure instanceof WireException refusal) {
-            call.fail(refusal);
+        if (failure instanceof WireException denial) {
+            call.fail(denial);
         } else {
             call.complete(Objects.requireNonNull(response));
         }
@@ -335,14 +368,16 @@ final class HomeLink {
     }
 
     private void lose(String reason) {
-        end();
+        // The client's socket closes first, so that it hears of no refusal that may be wrong.
+        refusal = ENDED;
         events.onLost(reason);
+        end();
     }
 
     /** Returns the master's error, or {@code RECONNECT} if it has not responded. */
     private static JmsError errorOf(@Nullable Throwable failure) {
-        return failure instanceof WireException refusal && !(failure instanceof CallException)
-                ? JmsError.of(refusal.responseCode())
+        return failure instanceof WireException denial && !(failure instanceof CallException)
+                ? JmsError.of(denial.responseCode())
                 : JmsError.RECONNECT;
     }
 

@@ -2,25 +2,28 @@ package io.waystation.gateway.queue;
 
 import io.waystation.gateway.memory.Intake;
 
-import java.util.HashMap;
-import java.util.Map;
+import java.util.HashSet;
+import java.util.Set;
 
 /**
  * Charges the memory of a connection's steps. Those of a blocked line are <em>parked</em>: they
- * move to the pool for blocked sends, so that they cannot starve clients that send elsewhere. If
- * that pool is short, a large body waits on the master's disk instead.
+ * move to the pool for blocked sends, so that they cannot starve clients that send elsewhere.
+ * Beyond the connection's share of that pool, a large body waits on the master's disk instead.
  */
 @SuppressWarnings("FutureReturnValueIgnored")
 final class Parking {
     /** Half of the unfinished uploads that the master allows a connection. */
     private static final int UPLOADS_MAX = 128;
 
+    private static final long UPLOADED_BYTES_MAX = 1 << 30;
+
     private final Intake intake;
 
-    /** The parked sends that were uploaded ahead of their turn. */
-    private final Map<Step, Integer> early = new HashMap<>();
+    /** The parked sends whose bodies wait at the master. */
+    private final Set<Send> setAside = new HashSet<>();
 
-    private int earlyUploads;
+    private int uploads;
+    private long uploadedBytes;
 
     Parking(Intake intake) {
         this.intake = intake;
@@ -39,7 +42,7 @@ final class Parking {
     }
 
     private boolean tryToPark(Step step) {
-        if (step instanceof Send send && uploadEarly(send)) {
+        if (step instanceof Send send && trySetAside(send)) {
             return true;
         }
         boolean mayBlock = intake.mayBlock(step.memoryBytes());
@@ -49,7 +52,7 @@ final class Parking {
         return mayBlock;
     }
 
-    /** Returns the memory of a body that the master has now. */
+    /** Returns the memory of a body that only the master has now. */
     void noteUploaded(Send send) {
         if (!send.uploads.isEmpty()) {
             send.recharge(intake);
@@ -59,30 +62,33 @@ final class Parking {
     void release(Step step) {
         step.line.unparked.remove(step);
         step.release(intake);
-        Integer uploads = early.remove(step);
-        earlyUploads -= uploads == null ? 0 : uploads;
+        if (step instanceof Send send && setAside.remove(send)) {
+            count(send, -1);
+        }
     }
 
     /** The send counts as unconfirmed until its body has left, which bounds such bodies too. */
-    private boolean uploadEarly(Send send) {
-        if (send.isInFlight
+    private boolean trySetAside(Send send) {
+        if (send.attemptLink != null
                 || intake.hasRoomToBlock(send.memoryBytes())
-                || earlyUploads + Math.max(1, send.uploads.size()) > UPLOADS_MAX) {
+                || uploads + Math.max(1, send.uploads.size()) > UPLOADS_MAX
+                || uploadedBytes >= UPLOADED_BYTES_MAX
+                || !send.setAside()) {
             return false;
         }
-        send.separateBody();
-        if (send.uploads.isEmpty()) {
-            return false;
-        }
-        early.put(send, send.uploads.size());
-        earlyUploads += send.uploads.size();
-        send.uploads
-                .write()
+        setAside.add(send);
+        count(send, 1);
+        send.upload(send.link())
                 .thenRun(() -> {
-                    if (early.containsKey(send)) {
+                    if (setAside.contains(send)) {
                         send.charge(intake, true);
                     }
                 });
         return true;
+    }
+
+    private void count(Send send, int sign) {
+        uploads += sign * send.uploads.size();
+        uploadedBytes += sign * send.uploads.bytes();
     }
 }

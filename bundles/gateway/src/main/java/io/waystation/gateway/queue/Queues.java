@@ -1,5 +1,6 @@
 package io.waystation.gateway.queue;
 
+import io.waystation.gateway.queue.Calls.Presence;
 import io.waystation.gateway.session.MasterAccess;
 import io.waystation.gateway.session.Sessions;
 import io.waystation.spi.protocol.queue.ConsumerRequest;
@@ -37,6 +38,9 @@ import java.util.concurrent.ThreadLocalRandom;
 /** One client's connection to the queues. Confined to the thread of the client's connection. */
 @SuppressWarnings("FutureReturnValueIgnored")
 public final class Queues implements QueueConnection {
+    /** How long a client that has gone keeps its consumers and its client id for its sends. */
+    private static final long OVERDUE_MS = 5_000;
+
     private final QueueLogin login;
     private final String user;
     private final QueueListener listener;
@@ -47,6 +51,7 @@ public final class Queues implements QueueConnection {
     private final Settlements settlements;
     private final Temporaries temporaries;
     private final CompletionStage<String> opened;
+    private final CompletableFuture<Void> finished = new CompletableFuture<>();
     private final Map<Long, Receiver> receivers = new HashMap<>();
     private String clientId = "";
     private boolean isLost;
@@ -61,16 +66,21 @@ public final class Queues implements QueueConnection {
         this.login = login;
         this.listener = listener;
         user = access.user();
-        JmsFields connect =
-                new JmsFields()
-                        .with(JmsField.CONNECTION, idOf(user, login.connectionId()))
-                        .with(
-                                JmsField.HOLDER,
-                                ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE))
-                        .with(JmsField.REDELIVERS, login.redelivers());
-        HomeLink link = new HomeLink(access, connect, new LinkEvents());
-        calls = new Calls(link, access.caller(), context, login.hasVendorSyntax());
+        String id = idOf(user, login.connectionId());
+        JmsFields connect = connecting(id).with(JmsField.REDELIVERS, login.redelivers());
+        calls =
+                new Calls(
+                        new HomeLink(access, connect, new LinkEvents()),
+                        () ->
+                                new HomeLink(
+                                        access,
+                                        connecting(idOf(user, null)).with(JmsField.ORIGIN, id),
+                                        new CourierEvents()),
+                        access.caller(),
+                        context,
+                        login.hasVendorSyntax());
         sequencer = new Sequencer(calls);
+        calls.link.ended.thenRun(sequencer::onLinkEnded);
         inbox = new Inbox(calls);
         settlements = new Settlements(calls);
         temporaries = new Temporaries(calls, listener);
@@ -80,6 +90,12 @@ public final class Queues implements QueueConnection {
                         () ->
                                 calls.link.opened.thenApply(
                                         response -> user + "@" + response.get(JmsField.NAME)));
+    }
+
+    private static JmsFields connecting(String id) {
+        return new JmsFields()
+                .with(JmsField.CONNECTION, id)
+                .with(JmsField.HOLDER, ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE));
     }
 
     /** Includes the user, so that nobody can take over the connection of another. */
@@ -153,13 +169,13 @@ public final class Queues implements QueueConnection {
 
     @Override
     public long sendWindowBytes() {
-        return context.intake().sendWindowBytes();
+        return calls.intake.sendWindowBytes();
     }
 
     @Override
     public CompletionStage<Void> finishSends() {
         CompletableFuture<Void> finished = new CompletableFuture<>();
-        calls.noteLeaving();
+        calls.advanceTo(Presence.LEAVING);
         calls.whenIdle(() -> finished.complete(null));
         return finished;
     }
@@ -171,7 +187,7 @@ public final class Queues implements QueueConnection {
 
     @Override
     public QueueTransaction begin() {
-        return new Transaction(calls, () -> calls.isAbandoned() && sequencer.isIdle());
+        return new Transaction(calls);
     }
 
     @Override
@@ -268,13 +284,7 @@ public final class Queues implements QueueConnection {
         if (closed == null) {
             CompletableFuture<Void> result = new CompletableFuture<>();
             closed = result;
-            calls.whenIdle(() ->
-                    calls.link
-                            .call(JmsOperation.DISCONNECT, new JmsFields())
-                            .whenComplete((_, _) -> {
-                                calls.link.end();
-                                result.complete(null);
-                            }));
+            calls.whenIdle(() -> calls.link.disconnect().thenRun(() -> result.complete(null)));
         }
         CompletableFuture<Void> result = closed;
         return calls.run("close", () -> result);
@@ -282,7 +292,7 @@ public final class Queues implements QueueConnection {
 
     /** Returns whether the client has said that it is leaving, or the node has for it. */
     public boolean isLeaving() {
-        return calls.isLeaving();
+        return calls.hasReached(Presence.LEAVING);
     }
 
     /** Returns whether the link to the master has been given up. */
@@ -290,36 +300,67 @@ public final class Queues implements QueueConnection {
         return isLost;
     }
 
+    /** Notes that the client hears nothing more, although its frames may still be read. */
+    public void noteGone() {
+        if (!calls.isAbandoned()) {
+            calls.advanceTo(Presence.GONE);
+            inbox.clear();
+            calls.link.after(OVERDUE_MS, this::releaseIfBlocked);
+        }
+    }
+
     /**
-     * Ends the link once the calls that the client has made are stored, because its socket has
-     * closed. That takes as long as its sends wait for room.
+     * Ends the connection without waiting for its blocked sends, which continue on the courier. Its
+     * own subscription or its unacknowledged messages may be what they wait for.
+     */
+    private void releaseIfBlocked() {
+        calls.advanceTo(Presence.OVERDUE);
+        if (sequencer.hasBlockedSend()) {
+            calls.link.disconnect();
+        } else if (calls.link.isUsable()) {
+            calls.link.after(OVERDUE_MS / 5, this::releaseIfBlocked);
+        }
+    }
+
+    /**
+     * Ends the connection because its socket has closed. Completes when the client's sends are
+     * stored, which takes as long as they wait for room.
      */
     public CompletionStage<Void> abandon() {
-        calls.abandon();
-        inbox.clear();
+        noteGone();
         calls.whenIdle(() -> {
             if (login.connectionId() == null) {
                 // Nobody can take over, so the master need not wait before it redelivers.
                 close();
-            } else if (closed == null) {
+            } else if (closed == null && calls.link.isUsable()) {
                 calls.link.end();
             }
         });
-        return calls.link.ended;
+        calls.link
+                .ended
+                .thenCompose(_ -> sequencer.whenSendsEnd())
+                .thenCompose(_ -> calls.dismissCourier())
+                .thenRun(() -> finished.complete(null));
+        return finished;
     }
 
-    /** Ends the link now, although sends may be unconfirmed. */
-    public void abort(String reason) {
-        if (!calls.link.ended.isDone()) {
-            reportUnconfirmed(reason);
-            calls.link.end();
-        }
+    /**
+     * Stores the sends that wait, whatever their limits are.
+     *
+     * @param closedMs the time until the socket is closed
+     * @param limitMs the time until the remaining sends are given up
+     */
+    public void stop(long closedMs, long limitMs) {
+        calls.advanceTo(Presence.LEAVING);
+        calls.noteStopping();
+        calls.link.after(closedMs, () -> sequencer.whenSendsEnd().thenRun(this::giveUp));
+        calls.link.after(limitMs, this::giveUp);
     }
 
-    private void reportUnconfirmed(String reason) {
+    private void giveUp() {
         long sends = sequencer.countUnheard();
-        if (sends > 0) {
-            context.onDropped().accept("They were still unconfirmed when " + reason, sends);
+        if (finished.complete(null) && sends > 0) {
+            context.onDropped().accept("The node or its plugin stopped", sends);
         }
     }
 
@@ -336,7 +377,14 @@ public final class Queues implements QueueConnection {
         return new JmsFields().with(JmsField.NAME, subscription).with(JmsField.GLOBAL, isGlobal);
     }
 
-    private final class LinkEvents implements HomeLink.Events {
+    private class CourierEvents implements HomeLink.Events {
+        @Override
+        public void onHeartbeat(HomeLink link, CompletableFuture<?> response) {
+            sequencer.blockIfPassedBy(link, response);
+        }
+    }
+
+    private final class LinkEvents extends CourierEvents {
         @Override
         public void onConnected() {
             receivers.values().forEach(Receiver::onConnected);
@@ -355,14 +403,8 @@ public final class Queues implements QueueConnection {
         }
 
         @Override
-        public void onHeartbeat(CompletableFuture<?> response) {
-            sequencer.blockIfPassedBy(response);
-        }
-
-        @Override
         public void onLost(String reason) {
             isLost = true;
-            reportUnconfirmed(reason);
             if (!calls.isAbandoned()) {
                 listener.onLost(reason);
             }

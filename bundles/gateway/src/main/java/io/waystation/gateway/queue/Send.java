@@ -1,5 +1,6 @@
 package io.waystation.gateway.queue;
 
+import io.waystation.gateway.queue.Calls.Presence;
 import io.waystation.spi.protocol.queue.QueueAddress;
 import io.waystation.spi.protocol.queue.QueueBody;
 import io.waystation.spi.protocol.queue.QueueConnection;
@@ -38,7 +39,8 @@ final class Send extends Step {
     /** Whether a batch with this send was refused, so that it needs an outcome of its own. */
     boolean isAlone;
 
-    boolean isInFlight;
+    /** The link of the attempt that is in flight; null between attempts. */
+    @Nullable HomeLink attemptLink;
 
     private final Calls calls;
     private final @Nullable BooleanSupplier mustWait;
@@ -47,10 +49,13 @@ final class Send extends Step {
     private boolean hasWaited;
     private boolean hasExceeded;
 
+    private boolean isSetAside;
+
     /**
      * Creates a send without messages.
      *
-     * @param mustWait null if the client awaits the outcome
+     * @param mustWait null if the send ends with its link, because the client then repeats it or
+     *     its transaction fails
      */
     Send(SendLine line, Calls calls, @Nullable String token, @Nullable BooleanSupplier mustWait) {
         super(line);
@@ -119,42 +124,68 @@ final class Send extends Step {
         return token == null && uploads.isEmpty() && !isAlone && !line.isStopped();
     }
 
+    /** Returns the link on which the send is made now. */
+    HomeLink link() {
+        return mustWait != null && (isSetAside || !calls.link.isUsable())
+                ? calls.courier()
+                : calls.link;
+    }
+
+    /** Writes the chunks that the master does not have yet. */
+    CompletableFuture<Void> upload(HomeLink link) {
+        return uploads.writeTo(link, isSetAside || mustWait == null);
+    }
+
     /** Returns whether the send waits for room whatever the policy is. */
     boolean mustWait() {
         return mustWait != null && (calls.isAbandoned() || mustWait.getAsBoolean());
     }
 
-    /** Returns the next request for this send alone, which is then in flight. */
+    /** Returns the next request for this send alone. */
     JmsFields newRequest(long waitedMs) {
-        isInFlight = true;
         hasWaited = mustWait();
         // Waiting could lose the send of a client that is leaving, and its own would never end.
-        hasExceeded = hasWaited && (calls.isLeaving() || line.holdsBackConsumerOf(this));
+        hasExceeded =
+                hasWaited && (calls.hasReached(Presence.LEAVING) || line.holdsBackConsumerOf(this));
         return line.newRequest
                 .get()
                 .with(JmsField.MESSAGES, envelopes)
                 .with(JmsField.TOKEN, token)
                 .with(JmsField.BLOCKED_MS, waitedMs)
                 .with(JmsField.MUST_WAIT, hasWaited ? true : null)
-                .with(JmsField.MAY_EXCEED, hasExceeded ? true : null);
+                .with(JmsField.MAY_EXCEED, hasExceeded ? true : null)
+                .with(JmsField.UNLIMITED, (hasWaited && calls.cannotKeepSends()) ? true : null);
     }
 
     /** Returns whether the send is repeated after a refusal. */
     boolean waitsAfter(Throwable refusal) {
+        if (Refusals.is(JmsError.RECONNECT, refusal)) {
+            return mustWait != null;
+        }
         boolean isBlocked =
                 Refusals.is(JmsError.BLOCKED, refusal)
-                        || (Refusals.is(JmsError.FULL, refusal) && (hasWaited || mustWait()));
+                        ? mustWait != null || !calls.hasReached(Presence.OVERDUE)
+                        : Refusals.is(JmsError.FULL, refusal) && (hasWaited || mustWait());
         boolean isDeadlocked =
-                line.isStrict && (hasExceeded || !mustWait()) && line.holdsBackConsumerOf(this);
+                line.isStrict
+                        && !calls.isAbandoned()
+                        && (hasExceeded || !mustWait())
+                        && line.holdsBackConsumerOf(this);
         return isBlocked && !isDeadlocked;
     }
 
-    /** Turns a large body into an upload, so that the master can keep it while the send waits. */
-    void separateBody() {
+    /**
+     * Makes a large body wait at the master instead of in memory.
+     *
+     * @return false if the send has no such body
+     */
+    boolean setAside() {
         if (envelopes.size() == 1 && bytes > SEPARATE_BYTES_MIN) {
             bytes = 0;
             add(JmsFields.decode(envelopes.removeFirst()), SEPARATE_BYTES_MIN);
         }
+        isSetAside = !uploads.isEmpty();
+        return isSetAside;
     }
 
     private void add(JmsFields envelope, int inlineBytesMax) {

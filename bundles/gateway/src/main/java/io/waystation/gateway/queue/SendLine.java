@@ -62,7 +62,7 @@ final class SendLine implements QueueSender {
 
     @Override
     public CompletionStage<Void> send(List<QueueMessage> messages, @Nullable String token) {
-        return submit(messages, token, null);
+        return submit(messages, token, token == null ? () -> false : null);
     }
 
     @Override
@@ -106,7 +106,8 @@ final class SendLine implements QueueSender {
     }
 
     void noteFailure() {
-        if (isStrict) {
+        // The calls that fail because their link has ended were not refused.
+        if (isStrict && hasLink()) {
             stopWhile(() -> true);
         }
     }
@@ -121,6 +122,11 @@ final class SendLine implements QueueSender {
                     QueueException.Reason.ROLLED_BACK,
                     "An earlier request has failed or was rolled back");
         }
+    }
+
+    /** Returns whether calls can still be made. Sends outlive the link. */
+    boolean hasLink() {
+        return calls.link.isUsable();
     }
 
     /** Counts a call that begins to wait or, if negative, ends that. */

@@ -1,5 +1,6 @@
 package io.waystation.gateway.queue;
 
+import io.waystation.gateway.queue.Calls.Presence;
 import io.waystation.wire.jms.JmsField;
 import io.waystation.wire.jms.JmsFields;
 import io.waystation.wire.jms.JmsOperation;
@@ -68,8 +69,23 @@ final class Sequencer {
         return call.result;
     }
 
-    boolean isIdle() {
-        return ready.isEmpty() && busy.isEmpty();
+    boolean hasBlockedSend() {
+        return busy.entrySet().stream()
+                .anyMatch(entry -> entry.getKey().isBlocked && entry.getValue() instanceof Send);
+    }
+
+    /** Completes when the sends that have been added so far are stored or refused. */
+    CompletableFuture<Void> whenSendsEnd() {
+        return CompletableFuture.allOf(
+                        unconfirmed.stream()
+                                .map(send -> send.stored)
+                                .toArray(CompletableFuture<?>[]::new))
+                .exceptionally(_ -> null);
+    }
+
+    /** Continues after the calls that will never complete, because their link has ended. */
+    void onLinkEnded() {
+        resume(busy.values().stream().filter(step -> step instanceof DeferredCall<?>).toList());
     }
 
     /** Returns how many sends would be lost unnoticed if the link ended now. */
@@ -81,9 +97,12 @@ final class Sequencer {
      * Blocks the lines whose requests are still unanswered when a later request has been answered.
      * The master responds in order, unless a rate limit delays a send.
      */
-    void blockIfPassedBy(CompletableFuture<?> later) {
+    void blockIfPassedBy(HomeLink link, CompletableFuture<?> later) {
         Map<SendLine, Step> earlier = new HashMap<>(busy);
-        earlier.values().remove(uploading);
+        earlier.values()
+                .removeIf(step ->
+                        step instanceof Send send
+                                && (send == uploading || send.attemptLink != link));
         later.thenRun(() ->
                 earlier.forEach((line, step) -> {
                     if (busy.get(line) == step) {
@@ -166,26 +185,25 @@ final class Sequencer {
     }
 
     private CompletableFuture<?> storeBatch(List<Send> sends) {
+        HomeLink link = sends.getFirst().link();
         List<byte[]> envelopes = new ArrayList<>(sends.size());
         for (Send send : sends) {
             envelopes.addAll(send.envelopes);
-            send.isInFlight = true;
+            send.attemptLink = link;
         }
-        boolean mayExceed = calls.isLeaving() && sends.stream().allMatch(Send::mustWait);
-        return calls.link.call(
+        JmsFields request = sends.getFirst().line.newRequest.get();
+        if (calls.hasReached(Presence.LEAVING) && sends.stream().allMatch(Send::mustWait)) {
+            request.with(JmsField.MAY_EXCEED, true)
+                    .with(JmsField.UNLIMITED, calls.cannotKeepSends() ? true : null);
+        }
+        return link.call(
                 JmsOperation.SEND,
-                sends.getFirst()
-                        .line
-                        .newRequest
-                        .get()
-                        .with(JmsField.MESSAGES, envelopes)
-                        .with(JmsField.BATCH, true)
-                        .with(JmsField.MAY_EXCEED, mayExceed ? true : null));
+                request.with(JmsField.MESSAGES, envelopes).with(JmsField.BATCH, true));
     }
 
     private void repeatAlone(Send send) {
         send.isAlone = true;
-        send.isInFlight = false;
+        send.attemptLink = null;
         putBack(send);
     }
 
@@ -194,22 +212,24 @@ final class Sequencer {
         return calls.repeat(
                 waitedMs -> {
                     send.line.requireRunning();
-                    return send.uploads.write().thenCompose(_ -> submit(send, waitedMs));
+                    HomeLink link = send.link();
+                    send.attemptLink = link;
+                    return send.upload(link).thenCompose(_ -> submit(send, link, waitedMs));
                 },
                 thrown -> blockIfFull(send, thrown));
     }
 
-    private CompletableFuture<JmsFields> submit(Send send, long waitedMs) {
+    private CompletableFuture<JmsFields> submit(Send send, HomeLink link, long waitedMs) {
         parking.noteUploaded(send);
         CompletableFuture<JmsFields> response =
-                calls.link.call(JmsOperation.SEND, send.newRequest(waitedMs));
+                link.call(JmsOperation.SEND, send.newRequest(waitedMs));
         endUpload(send);
         return response;
     }
 
     /** Returns whether a refused send waits and is repeated. */
     private boolean blockIfFull(Send send, Throwable thrown) {
-        send.isInFlight = false;
+        send.attemptLink = null;
         boolean waits = send.waitsAfter(thrown);
         if (waits) {
             block(send.line);

@@ -1,5 +1,6 @@
 package io.waystation.gateway.queue;
 
+import io.waystation.gateway.queue.Calls.Presence;
 import io.waystation.spi.protocol.queue.QueueBranches;
 import io.waystation.spi.protocol.queue.QueueException;
 import io.waystation.spi.protocol.queue.QueueMessage;
@@ -17,7 +18,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BooleanSupplier;
 
 /**
  * A local transaction. It holds a few messages back for its commit, so that a small one needs a
@@ -40,15 +40,12 @@ final class Transaction implements QueueTransaction {
     private int staged;
     private @Nullable QueueException failure;
     private boolean isRolledBack;
-    private boolean isEnding;
 
     /**
      * Begins a transaction. Its staged sends have no visible effect, so they need no place among
      * the connection's other steps.
-     *
-     * @param hasClientGone whether no commit can be requested any more
      */
-    Transaction(Calls calls, BooleanSupplier hasClientGone) {
+    Transaction(Calls calls) {
         this.calls = calls;
         long own = calls.nextNumber();
         number = own;
@@ -59,8 +56,7 @@ final class Transaction implements QueueTransaction {
                         calls,
                         () -> new JmsFields().with(JmsField.TRANSACTION, own),
                         false);
-        line.stopWhile(() ->
-                isRolledBack || failure != null || (!isEnding && hasClientGone.getAsBoolean()));
+        line.stopWhile(() -> isRolledBack || failure != null);
         held = new Send(line, calls, null, null);
     }
 
@@ -151,7 +147,6 @@ final class Transaction implements QueueTransaction {
     }
 
     private CompletionStage<Void> end(String name, JmsOperation operation, JmsFields request) {
-        isEnding = true;
         List<byte[]> last = takeHeld().envelopes;
         withWork(request).with(JmsField.COUNT, staged).with(JmsField.MESSAGES, last);
         return calls.run(
@@ -171,7 +166,9 @@ final class Transaction implements QueueTransaction {
                         waitedMs ->
                                 calls.link.call(
                                         operation, request.with(JmsField.BLOCKED_MS, waitedMs)),
-                        thrown -> Refusals.is(JmsError.BLOCKED, thrown));
+                        thrown ->
+                                Refusals.is(JmsError.BLOCKED, thrown)
+                                        && !calls.hasReached(Presence.OVERDUE));
     }
 
     /** Makes sure of the rollback, and then fails. */

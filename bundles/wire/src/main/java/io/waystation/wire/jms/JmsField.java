@@ -264,6 +264,15 @@ public final class JmsField<T> {
     /** True if a gateway's send may exceed its destinations' limits, by a bounded amount. */
     public static final JmsField<Boolean> MAY_EXCEED = define(123, "MAY_EXCEED", FieldType.FLAG);
 
+    /**
+     * True if a gateway cannot keep a send that its client will not repeat, because it is stopping
+     * or short of memory. Neither the limits of destinations nor rate limits apply then.
+     */
+    public static final JmsField<Boolean> UNLIMITED = define(124, "UNLIMITED", FieldType.FLAG);
+
+    /** The connection in whose name a gateway's second connection sends. */
+    public static final JmsField<String> ORIGIN = define(125, "ORIGIN", FieldType.TEXT);
+
     /** In an envelope, the name of the protocol that can read {@link #ORIGINAL}. */
     public static final JmsField<String> PROTOCOL = define(17, "PROTOCOL", FieldType.TEXT);
 

@@ -25,7 +25,8 @@ public enum JmsOperation {
      * {@code TIMEOUT_MS}, which shortens the heartbeat timeout. Without {@code EPOCH}, it <em>takes
      * over</em> a connection from another holder: the client id, temporary destinations, tokens and
      * prepared branches stay, everything else is released, and sequence numbers start again. The
-     * former holder then gets {@link JmsError#CONNECTION_UNKNOWN}.
+     * former holder then gets {@link JmsError#CONNECTION_UNKNOWN}. With {@code ORIGIN}, the new
+     * connection's messages count as those of the named one for {@code NO_LOCAL}.
      */
     CONNECT(21000, false),
 
@@ -66,8 +67,9 @@ public enum JmsOperation {
      * TOKEN}. If the stream's last successful send had the same token, it succeeds and stores
      * nothing.
      *
-     * <p>A gateway may set {@code MUST_WAIT} and {@code MAY_EXCEED}. From feature level 7, several
-     * messages may name the same {@code UPLOAD}, whose body is then stored once.
+     * <p>A gateway may set {@code MUST_WAIT}, {@code MAY_EXCEED} and {@code UNLIMITED}. From
+     * feature level 7, several messages may name the same {@code UPLOAD}, whose body is then stored
+     * once.
      */
     SEND(21006, true),
 

@@ -17,6 +17,7 @@ import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
 
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -45,6 +46,12 @@ class AccountingTest {
 
     private final String user = "shop-" + UUID.randomUUID();
     private final long earlierCloses = NODES.closes();
+
+    /** The last client user could not be deleted. */
+    @BeforeAll
+    static void createBystander() {
+        NODES.api.post("/client-users", Map.of("accessKey", "bystander", "secretKey", SECRET));
+    }
 
     @BeforeEach
     void createUser() {

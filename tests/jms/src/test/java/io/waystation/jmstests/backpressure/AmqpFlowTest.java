@@ -15,26 +15,26 @@ import java.io.IOException;
 
 /** Tests how the node regulates an AMQP client. */
 class AmqpFlowTest extends BackPressureFixture {
+    private static final int INITIAL_CREDIT = 100;
     private static final int CREDIT_MAX = 1_000;
 
     @Test
-    void creditBeginsAtOneAndFollowsTheSizeOfTheMessages() throws IOException {
-        long forSmall = mostCredit(100, 100);
-        long forLarge = mostCredit(5, 2 * MB);
+    void creditFollowsTheSizeOfTheMessages() throws IOException {
+        long forSmall = creditAfter(100, 100);
+        long forLarge = creditAfter(INITIAL_CREDIT, 200 * KB);
+
         assertTrue(forSmall > 100 && forSmall <= CREDIT_MAX, forSmall + " for small messages");
-        assertTrue(forLarge * 2 * MB <= 64 << 20, forLarge + " for large messages");
+        assertTrue(forLarge * 200 * KB <= 2 << 20, forLarge + " for large messages");
     }
 
-    private long mostCredit(int messages, int bytes) throws IOException {
+    private long creditAfter(int messages, int bytes) throws IOException {
         AmqpClient client = amqp();
         int link = client.sender(queue);
-        long most = client.awaitCredit(link);
-        assertEquals(1, most);
+        assertEquals(INITIAL_CREDIT, client.awaitCredit(link));
         for (int i = 0; i < messages; i++) {
             client.send(link, new Data(new Binary(new byte[bytes])));
-            most = Math.max(most, client.awaitCredit(link));
         }
-        return most;
+        return client.awaitCredit(link);
     }
 
     @Test

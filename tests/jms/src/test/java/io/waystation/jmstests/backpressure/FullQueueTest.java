@@ -177,21 +177,62 @@ class FullQueueTest extends BackPressureFixture {
         client.expectError("full");
     }
 
-    @Test
-    void oneAmqpConnectionFillsAndEmptiesABlockingQueue() throws Exception {
-        List<String> labels = numbers(scaled(600, 3_000));
-        nodes.limit(queue, 100, FOR_EVER);
+    static Stream<Arguments> moreThanAConnectionMayHold() {
+        return Stream.of(Arguments.of(scaled(600, 3_000), 40 * KB), Arguments.of(120, 700 * KB));
+    }
+
+    @ParameterizedTest
+    @MethodSource("moreThanAConnectionMayHold")
+    void oneAmqpConnectionFillsAndEmptiesABlockingQueue(int messages, int bytes) throws Exception {
+        List<String> labels = numbers(messages);
+        nodes.limit(queue, 10, FOR_EVER);
         Connection connection = connect("amqp", "receiveLocalOnly=true");
         Session session = connection.createSession();
         MessageConsumer consumer = session.createConsumer(session.createQueue(queue));
         Sender sender = Sender.on(connection, Style.AMQP_NON_PERSISTENT, queue);
-        CompletableFuture<Void> sending = Background.start(() -> sender.send(labels, 40 * KB));
-        assertDepthStays(queue, 100);
+        CompletableFuture<Void> sending = Background.start(() -> sender.send(labels, bytes));
+        assertDepthStays(queue, 10);
         for (String label : labels) {
             Message message = consumer.receive(WAIT.toMillis());
             assertNotNull(message, "It has stopped at " + label);
             assertEquals(label, message.getBody(String.class).strip());
         }
         Background.finish(List.of(sending), WAIT);
+    }
+
+    @Test
+    void aProgramWithASessionForEachSendKeepsItsOrder() throws Exception {
+        nodes.limit(queue, 10, 0);
+        Connection connection = connect("openwire");
+        for (String label : numbers(200)) {
+            Sender.Jms sender =
+                    (Sender.Jms) Sender.on(connection, Style.OPENWIRE_NON_PERSISTENT, queue);
+            sender.sendText(label);
+            sender.session().close();
+        }
+
+        receiver("stomp", queue).expect(numbers(200));
+    }
+
+    /** Such a body goes to the master on a second connection. */
+    @Test
+    void aSubscriberWithNoLocalDoesNotGetItsOwnLargeSendsThatHaveWaited() throws Exception {
+        nodes.api.put("/jms/policies/" + name, Map.of("messagesMax", 1));
+        Session slow = connect("openwire").createSession(Session.CLIENT_ACKNOWLEDGE);
+        MessageConsumer everything = slow.createConsumer(slow.createTopic(name));
+        Connection connection = connect("openwire");
+        Session session = connection.createSession();
+        MessageConsumer foreign = session.createConsumer(session.createTopic(name), null, true);
+        Sender.on(connection, Style.OPENWIRE_NON_PERSISTENT, "topic://" + name + "," + other)
+                .send(numbers(4), 2 * MB);
+        assertDepthStays(other, 1);
+
+        for (int i = 0; i < 4; i++) {
+            everything.receive(WAIT.toMillis()).acknowledge();
+        }
+        slow.createProducer(slow.createTopic(name))
+                .send(slow.createTextMessage("foreign"), DeliveryMode.NON_PERSISTENT, 4, 0);
+
+        assertEquals("foreign", foreign.receive(WAIT.toMillis()).getBody(String.class).strip());
     }
 }

@@ -56,9 +56,7 @@ class MemoryTest extends BackPressureFixture {
     @ParameterizedTest
     @MethodSource("bursts")
     void failoverProducersThatDoNotWaitLoseNothing(Style style, int producers, int messages) {
-        String options =
-                "jms.closeTimeout=%d&jms.useAsyncSend=%b"
-                        .formatted(WAIT.toMillis() / 2, style == Style.OPENWIRE_ASYNC);
+        String options = "jms.useAsyncSend=" + (style == Style.OPENWIRE_ASYNC);
         concurrently(
                 producers,
                 () -> {
@@ -210,7 +208,7 @@ class MemoryTest extends BackPressureFixture {
     }
 
     @Test
-    void aConnectionIsNotToldOfEveryTemporaryQueue() throws Exception {
+    void theNodeDoesNotRememberEachTemporaryQueueForEachConnection() throws Exception {
         int connections = scaled(30, 900);
         List<ActiveMQConnection> all = new ArrayList<>();
         List<ActiveMQTempQueue> temporaries = new ArrayList<>();
@@ -225,12 +223,12 @@ class MemoryTest extends BackPressureFixture {
                 all.getLast().createSession(),
                 temporaries.getLast(),
                 all.getFirst().createSession());
-        for (ActiveMQConnection each : List.of(all.getFirst(), all.getLast())) {
-            // The client takes a temporary queue for deleted unless an advisory has announced it.
-            long told =
-                    temporaries.stream().filter(temporary -> !each.isDeleted(temporary)).count();
-            assertTrue(told < temporaries.size() / 2, "A connection was told of " + told);
-        }
+        // The client takes a temporary queue for deleted unless an advisory has announced it.
+        await().until(() -> temporaries.stream().noneMatch(all.getFirst()::isDeleted));
+        long addresses = nodes.instances("JmsAddress") + nodes.instances("QueueAddress");
+        assertTrue(
+                addresses >= temporaries.size() && addresses < 5L * temporaries.size(),
+                addresses + " addresses are in the heap");
     }
 
     private void assertReplyArrives(Session requester, Queue replies, Session server)

@@ -10,6 +10,7 @@ import io.waystation.drill.cluster.NodeStatus;
 import io.waystation.jmstests.protocols.StompClient;
 import io.waystation.system.drill.QueuePlugins;
 import io.waystation.system.drill.TestCluster;
+import io.waystation.system.server.CommandLine;
 import io.waystation.system.server.ProcessCost;
 
 import jakarta.jms.Connection;
@@ -96,12 +97,12 @@ final class Nodes implements AutoCloseable {
      * clientID=a}.
      */
     Connection connect(String protocol, String... options) throws Exception {
-        // A client that stops waiting for its close resets the socket, with all that is unread.
         String rest =
                 "://localhost:"
                         + port(protocol)
-                        + "?jms.closeTimeout=1200000"
-                        + Stream.of(options).map(option -> "&jms." + option).collect(joining());
+                        + Stream.of(options)
+                                .map(option -> "jms." + option)
+                                .collect(joining("&", options.length == 0 ? "" : "?", ""));
         Connection connection =
                 (protocol.equals("amqp") ? qpid(rest) : activeMq(rest)).createConnection();
         connection.start();
@@ -199,6 +200,17 @@ final class Nodes implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Returns how many live objects of a class the first node has. */
+    long instances(String simpleName) throws Exception {
+        String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+        String pid = Long.toString(processes().findFirst().orElseThrow().pid());
+        return CommandLine.runProgram(List.of(jcmd, pid, "GC.class_histogram"))
+                .lines()
+                .filter(line -> line.endsWith("." + simpleName))
+                .mapToLong(line -> Long.parseLong(line.strip().split(" +", -1)[1]))
+                .sum();
     }
 
     long diskWrittenBytes() {

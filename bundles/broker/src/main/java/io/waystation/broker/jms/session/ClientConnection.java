@@ -30,6 +30,9 @@ public final class ClientConnection {
     /** The gateway that holds this connection, or 0 if the client is connected directly. */
     long holder;
 
+    /** The connection in whose name this one sends. It is named again on each socket. */
+    ClientConnection origin = this;
+
     /** Whether the client itself redelivers after a rollback. */
     boolean redelivers;
 

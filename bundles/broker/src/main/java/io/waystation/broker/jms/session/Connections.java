@@ -115,6 +115,10 @@ final class Connections {
         connection.link = link;
         link.identify(connection.clientId);
         connection.attempt = attempt;
+        ClientConnection origin = byId.get(request.find(JmsField.ORIGIN));
+        if (origin != null && origin.user.equals(connection.user)) {
+            connection.origin = origin;
+        }
         connection.heartbeatTimeoutMs =
                 Math.clamp(
                         request.get(JmsField.TIMEOUT_MS, JmsProtocol.HEARTBEAT_TIMEOUT_MS),

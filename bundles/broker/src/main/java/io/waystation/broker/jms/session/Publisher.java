@@ -63,14 +63,15 @@ final class Publisher {
      *
      * @param blockedMs how long the sender has waited for room; the maximum if it cannot wait
      */
-    private record Terms(long blockedMs, boolean mustWait, boolean mayExceed) {
-        static final Terms NO_WAIT = new Terms(Long.MAX_VALUE, false, false);
+    private record Terms(long blockedMs, boolean mustWait, boolean mayExceed, boolean isUnlimited) {
+        static final Terms NO_WAIT = new Terms(Long.MAX_VALUE, false, false, false);
 
         static Terms of(ClientConnection sender, JmsFields request) {
             return new Terms(
                     request.get(JmsField.BLOCKED_MS, Long.MAX_VALUE),
                     request.is(JmsField.MUST_WAIT),
-                    sender.holder != 0 && request.is(JmsField.MAY_EXCEED));
+                    sender.holder != 0 && request.is(JmsField.MAY_EXCEED),
+                    request.is(JmsField.UNLIMITED));
         }
     }
 
@@ -133,7 +134,7 @@ final class Publisher {
             JmsFields envelope = decode(encoded);
             int bytes = encoded.length + uploadedBytes(sender, envelope, usesOfUploads);
             caller.require(Permission.PUB, envelope.get(JmsField.DESTINATION));
-            Plan plan = plan(envelope, bytes, sender.number, sender.clientId);
+            Plan plan = plan(envelope, bytes, sender.origin.number, sender.origin.clientId);
             if (plans.isEmpty() || plans.getLast().destination != plan.destination) {
                 plan.destination.producers().record(sender.asProducer(), store.clock().wallMs());
             }
@@ -279,7 +280,8 @@ final class Publisher {
     private void checkQuota(Subscription target, Demand demand, Terms terms) {
         storage.requireRoom(target, demand.bytes);
         target.destination().quota().requireRoom(demand.bytes);
-        if (target.accepts(demand.messages, demand.bytes)
+        if (terms.isUnlimited
+                || target.accepts(demand.messages, demand.bytes)
                 || (terms.mayExceed && target.acceptsAsExcess(demand.messages, demand.bytes))) {
             return;
         }

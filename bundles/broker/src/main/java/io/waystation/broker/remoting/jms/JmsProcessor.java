@@ -15,9 +15,11 @@ import io.waystation.wire.ResponseCode;
 import io.waystation.wire.WireException;
 import io.waystation.wire.header.RouteRequestHeader;
 import io.waystation.wire.jms.JmsError;
+import io.waystation.wire.jms.JmsField;
 import io.waystation.wire.jms.JmsFields;
 import io.waystation.wire.jms.JmsOperation;
 import io.waystation.wire.jms.JmsProtocol;
+import io.waystation.wire.net.AcceptedConnection;
 import io.waystation.wire.net.RemotingChannel;
 
 import java.util.Map;
@@ -64,8 +66,7 @@ public final class JmsProcessor {
                         caller(channel, request),
                         operation,
                         JmsFields.decodeFrom(request.body().nioBuffer()));
-        Map<RateLimiter, Integer> limited =
-                link.pacer().received(channel.certificateUser(), request, decoded.fields());
+        Map<RateLimiter, Integer> limited = limitsOf(channel, request, link, decoded.fields());
         int bytes = request.bodyLength() + REQUEST_OVERHEAD_BYTES;
         link.addUnanswered(bytes);
         service.submit(
@@ -92,6 +93,20 @@ public final class JmsProcessor {
                         channel.respond(error.response(request));
                     }
                 });
+    }
+
+    /** Only a node's own gateway may lift the limits. */
+    private static Map<RateLimiter, Integer> limitsOf(
+            RemotingChannel channel, RemotingCommand request, JmsChannel link, JmsFields fields) {
+        if (fields.is(JmsField.UNLIMITED)
+                && channel instanceof AcceptedConnection accepted
+                && accepted.isRelayed()) {
+            link.pacer().flush();
+            return Map.of();
+        }
+        return link.pacer()
+                .received(
+                        channel.certificateUser(), request, fields.with(JmsField.UNLIMITED, null));
     }
 
     private static void respond(
