@@ -132,9 +132,17 @@ final class OpenWireConnection implements ConnectionListener, QueueListener {
         }
     }
 
+    /**
+     * Asks a silent client for a keep-alive. Its reading thread answers, which on a busy machine is
+     * sooner than the one timer that all its connections share.
+     */
     private void keepAlive(long checkMs) {
-        if (TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - outgoing.writtenNs()) >= checkMs) {
-            outgoing.write(new KeepAliveInfo());
+        KeepAliveInfo keepAlive = new KeepAliveInfo();
+        keepAlive.setResponseRequired(reader.silenceMs() >= 2 * checkMs);
+        if (keepAlive.isResponseRequired()
+                || TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - outgoing.writtenNs())
+                        >= checkMs) {
+            outgoing.write(keepAlive);
         }
     }
 

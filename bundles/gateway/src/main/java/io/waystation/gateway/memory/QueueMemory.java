@@ -2,10 +2,13 @@ package io.waystation.gateway.memory;
 
 import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.alarm.SharedLimit;
+import io.waystation.spi.management.PluginMetric;
 import io.waystation.wire.net.MemoryBudget;
 
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 
 /**
  * The memory of a node's connections to the queues. It is apart from the brokers' budget, because
@@ -69,6 +72,19 @@ public final class QueueMemory {
                 responses.limitBytes / 4 / Math.max(1, consumers.get()),
                 CONSUMER_BYTES_MIN,
                 WINDOW_BYTES / 2);
+    }
+
+    /** Returns the usage of each pool. */
+    public Stream<PluginMetric> metrics() {
+        return Map.of("sends", requests, "waiting", blocked, "deliveries", responses)
+                .entrySet()
+                .stream()
+                .map(pool ->
+                        new PluginMetric(
+                                "protocol_memory_bytes",
+                                "Memory that the clients of queue protocols hold.",
+                                Map.of("pool", pool.getKey()),
+                                pool.getValue().usedBytes()));
     }
 
     /** Returns an alarm if clients that do not read may soon hold back others' large messages. */

@@ -87,7 +87,7 @@ final class PacedReader implements FrameReader {
 
     /** Returns which heartbeats the client has missed, or an empty string. */
     String silence() {
-        return (silentSeconds - 1) * 1_000L >= silenceMsMax
+        return silenceMs() >= silenceMsMax
                 ? "the client has sent no heartbeat for " + silenceMsMax + " ms"
                 : "";
     }
@@ -127,6 +127,12 @@ final class PacedReader implements FrameReader {
     @Override
     public void expectHeartbeats(long silenceMs) {
         silenceMsMax = silenceMs;
+    }
+
+    @Override
+    public long silenceMs() {
+        // The first tick may directly follow a read.
+        return Math.max(0, silentSeconds - 1) * 1_000L;
     }
 
     @Override

@@ -123,7 +123,10 @@ public final class ProtocolPorts implements OpenConnections, AutoCloseable {
     }
 
     public List<PluginMetric> metrics() {
-        return ports.values().stream().flatMap(port -> port.metrics().stream()).toList();
+        return Stream.concat(
+                        ports.values().stream().flatMap(port -> port.metrics().stream()),
+                        setup.memory().metrics())
+                .toList();
     }
 
     /** Closes all ports and drains their connections. Blocks for a few seconds at most. */

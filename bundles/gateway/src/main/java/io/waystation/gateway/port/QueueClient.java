@@ -129,10 +129,7 @@ final class QueueClient extends ChannelDuplexHandler {
         } else if (queues != null && peer == TcpPeer.State.RESET) {
             onReset(queues);
         }
-        String silence =
-                peer == TcpPeer.State.VANISHED
-                        ? "the client's machine has not responded for " + TcpPeer.SILENCE_MS + " ms"
-                        : reader.silence();
+        String silence = silenceOf(peer);
         String stall = reader.stall();
         if (!silence.isEmpty()) {
             closer.count(CloseReason.SILENT);
@@ -143,6 +140,15 @@ final class QueueClient extends ChannelDuplexHandler {
         } else if (!stall.isEmpty()) {
             closer.reject(CloseReason.VIOLATION, stall);
         }
+    }
+
+    /** Returns why the client counts as gone, or an empty string. */
+    private String silenceOf(TcpPeer.State peer) {
+        if (peer == TcpPeer.State.VANISHED) {
+            return "the client's machine has not responded for " + TcpPeer.SILENCE_MS + " ms";
+        }
+        // Qpid JMS sends no heartbeat while it waits for its close.
+        return queues != null && queues.isLeaving() ? "" : reader.silence();
     }
 
     /** Stores the sends that wait, as far as that is possible before the plugin stops. */

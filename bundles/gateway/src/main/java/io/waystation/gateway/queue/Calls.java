@@ -82,7 +82,7 @@ final class Calls {
         this.hasVendorSyntax = hasVendorSyntax;
         outflow = context.outflow();
         intake = context.intake();
-        parking = new Parking(intake);
+        parking = new Parking(intake, caller.loop());
         features = context.features();
     }
 

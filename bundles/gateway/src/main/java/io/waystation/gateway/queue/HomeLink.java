@@ -42,9 +42,6 @@ final class HomeLink {
     /** Long, because heartbeats detect a dead master earlier. */
     private static final long REQUEST_TIMEOUT_MS = 300_000;
 
-    private static final WireException ENDED =
-            JmsError.RECONNECT.exception("The connection to the master has ended");
-
     /** Completes with the response to the first {@code CONNECT}. */
     final CompletableFuture<JmsFields> opened = new CompletableFuture<>();
 
@@ -172,7 +169,7 @@ final class HomeLink {
     /** Ends the connection at the master, after the earlier requests. */
     CompletableFuture<Void> disconnect() {
         call(JmsOperation.DISCONNECT, new JmsFields()).whenComplete((_, _) -> end());
-        refusal = Objects.requireNonNullElse(refusal, ENDED);
+        refusal = Objects.requireNonNullElse(refusal, reconnect());
         return ended;
     }
 
@@ -181,7 +178,7 @@ final class HomeLink {
      * that they can be repeated on another link. The others never complete.
      */
     void end() {
-        end(ENDED);
+        end(reconnect());
     }
 
     private void end(WireException cause) {
@@ -193,6 +190,10 @@ final class HomeLink {
             }
         }
         ended.complete(null);
+    }
+
+    private static WireException reconnect() {
+        return JmsError.RECONNECT.exception("The connection to the master has ended");
     }
 
     private static boolean carriesMessages(JmsOperation operation) {
@@ -282,7 +283,7 @@ final class HomeLink {
             detach(message);
         } else {
             opened.completeExceptionally(error.exception(message));
-            end(error == JmsError.LIMIT_EXCEEDED ? ENDED : error.exception(message));
+            end(error == JmsError.LIMIT_EXCEEDED ? reconnect() : error.exception(message));
         }
     }
 
@@ -369,7 +370,7 @@ final class HomeLink {
 
     private void lose(String reason) {
         // The client's socket closes first, so that it hears of no refusal that may be wrong.
-        refusal = ENDED;
+        refusal = reconnect();
         events.onLost(reason);
         end();
     }

@@ -4,6 +4,7 @@ import io.waystation.gateway.memory.Intake;
 
 import java.util.HashSet;
 import java.util.Set;
+import java.util.concurrent.Executor;
 
 /**
  * Charges the memory of a connection's steps. Those of a blocked line are <em>parked</em>: they
@@ -18,6 +19,7 @@ final class Parking {
     private static final long UPLOADED_BYTES_MAX = 1 << 30;
 
     private final Intake intake;
+    private final Executor loop;
 
     /** The parked sends whose bodies wait at the master. */
     private final Set<Send> setAside = new HashSet<>();
@@ -25,7 +27,8 @@ final class Parking {
     private int uploads;
     private long uploadedBytes;
 
-    Parking(Intake intake) {
+    Parking(Intake intake, Executor loop) {
+        this.loop = loop;
         this.intake = intake;
     }
 
@@ -79,12 +82,18 @@ final class Parking {
         setAside.add(send);
         count(send, 1);
         send.upload(send.link())
-                .thenRun(() -> {
-                    if (setAside.contains(send)) {
-                        send.charge(intake, true);
-                    }
-                });
+                .whenCompleteAsync((_, thrown) -> onUploaded(send, thrown == null), loop);
         return true;
+    }
+
+    /** After a failure, such as a full disk, the next parking of the line tries again. */
+    private void onUploaded(Send send, boolean hasSucceeded) {
+        if (hasSucceeded && setAside.contains(send)) {
+            send.charge(intake, true);
+        } else if (setAside.remove(send)) {
+            count(send, -1);
+            send.line.unparked.add(send);
+        }
     }
 
     private void count(Send send, int sign) {

@@ -35,6 +35,9 @@ public interface FrameReader {
      */
     void expectHeartbeats(long silenceMs);
 
+    /** Returns for how long the node has been reading without getting anything, to the second. */
+    long silenceMs();
+
     /**
      * Keeps the socket's send buffer small, for a plugin that acknowledges messages by writing
      * them. The messages in that buffer are no longer stored.

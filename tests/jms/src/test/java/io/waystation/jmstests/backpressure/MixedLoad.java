@@ -139,6 +139,9 @@ final class MixedLoad implements AutoCloseable {
         assertEquals(List.of(), nodes.dead(), "Dead nodes");
         assertEquals(closes, nodes.closes(), "Connections that a node has closed");
         assertEquals(droppedSends, nodes.droppedSends(), "Dropped sends");
+        BackPressureFixture.await()
+                .untilAsserted(
+                        () -> assertEquals(0, nodes.memoryBytes(), "Memory that was not returned"));
     }
 
     private CompletableFuture<Void> startQuietClient(Style style) throws Exception {

@@ -46,6 +46,10 @@ class MixedLoadTest {
                 new Nodes(
                         QueuePlugins.withHeap(
                                 new TestCluster(PROCESS, 1, "sync", Map.of()), 512))) {
+            // The clients and the nodes share the machine, and starve each other for seconds.
+            nodes.plugins
+                    .cluster()
+                    .command("n1", "config", "set", "cluster.failureDetectionMs=10000");
             if (usesTls) {
                 nodes.enforceTls();
             }

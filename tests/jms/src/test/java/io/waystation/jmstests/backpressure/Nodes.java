@@ -183,6 +183,11 @@ final class Nodes implements AutoCloseable {
         return sum("dropped_sends_total");
     }
 
+    /** Returns the memory that clients hold in the pools that have all given labels. */
+    long memoryBytes(String... labels) {
+        return sum("memory_bytes", labels);
+    }
+
     private long sum(String metric, String... labels) {
         return names.stream()
                 .flatMap(node -> metrics(node).lines())
