@@ -6,6 +6,7 @@ import io.waystation.gateway.port.PortChoice;
 import io.waystation.gateway.port.PortSetup;
 import io.waystation.gateway.port.PortTls;
 import io.waystation.gateway.port.ProtocolPorts;
+import io.waystation.gateway.port.Spool;
 import io.waystation.gateway.session.NodeView;
 import io.waystation.spi.access.ClientAccess;
 import io.waystation.spi.access.ClientPorts;
@@ -41,6 +42,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 /** Connects the ports of protocol plugins to the node's services and settings. */
@@ -132,6 +134,7 @@ public final class GatewayComponent {
                                 tls,
                                 MemoryBudget.ofProcess(),
                                 new QueueMemory(MemoryBudget.ofProcess()),
+                                new Spool.Space(Path.of(settings.data_folder()), new AtomicLong()),
                                 threads.next(),
                                 choice,
                                 protocols,

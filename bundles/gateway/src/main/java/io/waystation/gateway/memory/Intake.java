@@ -27,8 +27,8 @@ public final class Intake {
     private static final long NO_FRAME = -1;
 
     private final QueueMemory memory;
-    private final Channel channel;
     private final BooleanSupplier isBackedUp;
+    private final Runnable onPauseChanged;
     private final Runnable decodeAgain;
     private final Pool.Account requests;
     private final Pool.Account blocked;
@@ -56,9 +56,13 @@ public final class Intake {
      * @param decodeAgain makes the plugin return to the frame that it was not allowed to decode
      */
     public Intake(
-            QueueMemory memory, Channel channel, BooleanSupplier isBackedUp, Runnable decodeAgain) {
+            QueueMemory memory,
+            Channel channel,
+            BooleanSupplier isBackedUp,
+            Runnable onPauseChanged,
+            Runnable decodeAgain) {
         this.memory = memory;
-        this.channel = channel;
+        this.onPauseChanged = onPauseChanged;
         this.isBackedUp = isBackedUp;
         this.decodeAgain = decodeAgain;
         wakeup = new Wakeup(channel, this::resume);
@@ -68,6 +72,11 @@ public final class Intake {
 
     public boolean isPaused() {
         return isPaused;
+    }
+
+    /** Returns whether the plugin has a frame that it was not allowed to decode. */
+    public boolean isFrameWaiting() {
+        return wantedBytes != NO_FRAME;
     }
 
     /** Returns the limit on the next read, by which each connection can exceed its allowance. */
@@ -193,8 +202,7 @@ public final class Intake {
     }
 
     /**
-     * Returns whether the client may proceed. Its socket is not read while a frame waits, because
-     * the end of the stream would discard that frame.
+     * Returns whether the client may proceed. It stays paused until its waiting frame is handled.
      */
     private boolean review() {
         boolean isFull = isFull();
@@ -250,7 +258,7 @@ public final class Intake {
     private void setPaused(boolean pauses) {
         if (isPaused != pauses) {
             isPaused = pauses;
-            channel.config().setAutoRead(!pauses);
+            onPauseChanged.run();
         }
     }
 }

@@ -6,12 +6,12 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Schedules an action on a connection's thread, unless it is scheduled already. Thread-safe. */
-final class Wakeup implements Runnable {
+public final class Wakeup implements Runnable {
     private final Channel channel;
     private final Runnable action;
     private final AtomicBoolean isScheduled = new AtomicBoolean();
 
-    Wakeup(Channel channel, Runnable action) {
+    public Wakeup(Channel channel, Runnable action) {
         this.channel = channel;
         this.action = action;
     }

@@ -25,10 +25,16 @@ final class Closer {
 
     /** Logs the detail and closes the connection. */
     void reject(CloseReason reason, String detail) {
+        announce(reason, detail);
+        abort.run();
+    }
+
+    /** Logs and counts a close that follows. */
+    void announce(CloseReason reason, String detail) {
         if (caller.channel().isOpen() && logLimiter.permits()) {
             LOG.warn("connection from {} closed: {}", caller.address(), detail);
         }
-        close(reason);
+        count(reason);
     }
 
     void close(CloseReason reason) {

@@ -29,6 +29,7 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.SocketException;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -193,7 +194,10 @@ final class PluginConnection extends ChannelDuplexHandler implements ClientConne
 
     @Override
     public void exceptionCaught(ChannelHandlerContext from, Throwable cause) {
-        if (cause instanceof IOException) {
+        if (cause instanceof SocketException && client != null) {
+            client.onReset();
+            client.endStream();
+        } else if (cause instanceof IOException) {
             LOG.debug("connection from {} failed: {}", caller.address(), cause.toString());
             abort();
         } else {
@@ -295,12 +299,18 @@ final class PluginConnection extends ChannelDuplexHandler implements ClientConne
     }
 
     private void beginDrain() {
+        if (client == null) {
+            sendAway();
+        } else {
+            client.drain();
+            client.afterCatchingUp(QueueClient.STOP_MS - DRAIN_MS - 1_000, this::sendAway);
+        }
+    }
+
+    private void sendAway() {
         isDraining = true;
         caller.loop()
                 .schedule(() -> closer.close(CloseReason.STOP), DRAIN_MS, TimeUnit.MILLISECONDS);
-        if (client != null) {
-            client.drain();
-        }
         notifyDrain();
     }
 

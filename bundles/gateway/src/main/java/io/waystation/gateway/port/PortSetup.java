@@ -17,6 +17,7 @@ public record PortSetup(
         PortTls tls,
         MemoryBudget budget,
         QueueMemory memory,
+        Spool.Space spoolSpace,
         EventLoop acceptor,
         PortChoice choice,
         ClientProtocols protocols,

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.ChannelOutputShutdownEvent;
 import io.waystation.gateway.queue.QueueContext;
 import io.waystation.gateway.queue.Queues;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -31,6 +33,8 @@ import java.util.function.Supplier;
 final class QueueClient extends ChannelDuplexHandler {
     /** How long a stopping plugin still stores its clients' sends. */
     static final long STOP_MS = 10_000;
+
+    private static final long POLL_MS = 20;
 
     final PacedReader reader;
 
@@ -54,7 +58,7 @@ final class QueueClient extends ChannelDuplexHandler {
         this.setup = setup;
         this.counts = counts;
         this.closer = closer;
-        reader = new PacedReader(caller.channel(), setup.memory(), decoder);
+        reader = new PacedReader(caller.channel(), setup, decoder);
     }
 
     /** Connects the client to the queues, if it can authenticate. */
@@ -86,28 +90,37 @@ final class QueueClient extends ChannelDuplexHandler {
 
     @Override
     public void read(ChannelHandlerContext from) {
-        if (!reader.intake.isPaused()) {
+        if (reader.isReading()) {
             from.read();
         }
     }
 
-    /** A write has failed, so the client has gone. What it has sent is still read and stored. */
+    /** The client has gone. What it has sent is still handled. */
     @Override
     public void userEventTriggered(ChannelHandlerContext from, Object event) {
-        if (!(event instanceof ChannelOutputShutdownEvent)) {
-            from.fireUserEventTriggered(event);
-        } else if (queues == null) {
-            from.close();
-        } else {
-            onReset(queues);
+        switch (event) {
+            case ChannelInputShutdownEvent _ -> endStream();
+            case ChannelOutputShutdownEvent _ -> onReset();
+            default -> from.fireUserEventTriggered(event);
         }
     }
 
-    private void onReset(Queues open) {
-        if (reader.intake.isPaused() && !open.isLeaving()) {
+    /** Notes that the client's kernel has discarded its socket. */
+    void onReset() {
+        if (queues == null) {
+            reader.onStreamEnded();
+            return;
+        } else if (reader.isBehind() && !queues.isLeaving()) {
             onDropped("It reset its connection while that was paused", 0);
         }
-        open.noteGone();
+        queues.noteGone();
+    }
+
+    void endStream() {
+        if (queues != null) {
+            queues.noteGone();
+        }
+        reader.onStreamEnded();
     }
 
     @Override
@@ -126,12 +139,15 @@ final class QueueClient extends ChannelDuplexHandler {
         TcpPeer.State peer = reader.peer();
         if (queues != null && peer == TcpPeer.State.CLOSED) {
             queues.noteGone();
-        } else if (queues != null && peer == TcpPeer.State.RESET) {
-            onReset(queues);
+        } else if (peer == TcpPeer.State.RESET) {
+            onReset();
         }
         String silence = silenceOf(peer);
         String stall = reader.stall();
-        if (!silence.isEmpty()) {
+        if (!silence.isEmpty() && reader.hasUnhandledFrames()) {
+            closer.announce(CloseReason.SILENT, silence);
+            endStream();
+        } else if (!silence.isEmpty()) {
             closer.count(CloseReason.SILENT);
             if (listener != null) {
                 listener.onLost(silence);
@@ -151,16 +167,32 @@ final class QueueClient extends ChannelDuplexHandler {
         return queues != null && queues.isLeaving() ? "" : reader.silence();
     }
 
-    /** Stores the sends that wait, as far as that is possible before the plugin stops. */
+    /** Starts to store the sends that wait, because the plugin is stopping. */
     void drain() {
         pluginReason = CloseReason.STOP;
         if (queues != null) {
-            queues.stop(PluginConnection.DRAIN_MS + 250, STOP_MS);
+            queues.stop(STOP_MS);
+        }
+    }
+
+    /** Runs an action once the client's bytes no longer wait, or else after a time. */
+    void afterCatchingUp(long limitMs, Runnable action) {
+        if (limitMs <= 0 || !caller.channel().isOpen() || !reader.isBehind()) {
+            action.run();
+        } else {
+            caller.loop()
+                    .schedule(
+                            () -> afterCatchingUp(limitMs - POLL_MS, action),
+                            POLL_MS,
+                            TimeUnit.MILLISECONDS);
         }
     }
 
     /** Completes when the client's sends are stored, and all of its memory is returned. */
     CompletionStage<Void> onClosed() {
+        if (queues != null && reader.hasUnhandledFrames()) {
+            onDropped("Its connection was closed while frames waited", 0);
+        }
         reader.onClosed();
         return (queues == null ? CompletableFuture.completedStage(null) : queues.abandon())
                 .thenRun(reader.intake::close);

@@ -124,9 +124,7 @@ final class HomeLink {
     CompletableFuture<JmsFields> call(JmsOperation operation, JmsFields fields) {
         runDeferred();
         if (refusal != null) {
-            return carriesMessages(operation)
-                    ? CompletableFuture.failedFuture(refusal)
-                    : new CompletableFuture<>();
+            return CompletableFuture.failedFuture(refusal);
         }
         Call call = requests.add(operation, fields);
         transmit();
@@ -174,8 +172,8 @@ final class HomeLink {
     }
 
     /**
-     * Closes the socket for good. Unanswered requests with messages fail with {@code RECONNECT}, so
-     * that they can be repeated on another link. The others never complete.
+     * Closes the socket for good. Unanswered and later requests fail with {@code RECONNECT}, so
+     * that sends can be repeated on another link. The client must not hear of that.
      */
     void end() {
         end(reconnect());
@@ -184,20 +182,12 @@ final class HomeLink {
     private void end(WireException cause) {
         refusal = cause;
         detach("the connection has ended");
-        for (Call call : requests.removeAll()) {
-            if (carriesMessages(call.operation())) {
-                call.fail(cause);
-            }
-        }
+        requests.removeAll().forEach(call -> call.fail(cause));
         ended.complete(null);
     }
 
     private static WireException reconnect() {
         return JmsError.RECONNECT.exception("The connection to the master has ended");
-    }
-
-    private static boolean carriesMessages(JmsOperation operation) {
-        return operation == JmsOperation.SEND || operation == JmsOperation.WRITE_CHUNK;
     }
 
     private void tick() {

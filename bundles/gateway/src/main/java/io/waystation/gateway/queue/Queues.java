@@ -41,6 +41,8 @@ public final class Queues implements QueueConnection {
     /** How long a client that has gone keeps its consumers and its client id for its sends. */
     private static final long OVERDUE_MS = 5_000;
 
+    private static final long FAREWELL_MS = 1_000;
+
     private final QueueLogin login;
     private final String user;
     private final QueueListener listener;
@@ -51,6 +53,7 @@ public final class Queues implements QueueConnection {
     private final Settlements settlements;
     private final Temporaries temporaries;
     private final CompletionStage<String> opened;
+    private final CompletableFuture<Void> abandoned = new CompletableFuture<>();
     private final CompletableFuture<Void> finished = new CompletableFuture<>();
     private final Map<Long, Receiver> receivers = new HashMap<>();
     private String clientId = "";
@@ -80,7 +83,6 @@ public final class Queues implements QueueConnection {
                         context,
                         login.hasVendorSyntax());
         sequencer = new Sequencer(calls);
-        calls.link.ended.thenRun(sequencer::onLinkEnded);
         inbox = new Inbox(calls);
         settlements = new Settlements(calls);
         temporaries = new Temporaries(calls, listener);
@@ -328,6 +330,7 @@ public final class Queues implements QueueConnection {
      */
     public CompletionStage<Void> abandon() {
         noteGone();
+        abandoned.complete(null);
         calls.whenIdle(() -> {
             if (login.connectionId() == null) {
                 // Nobody can take over, so the master need not wait before it redelivers.
@@ -345,16 +348,16 @@ public final class Queues implements QueueConnection {
     }
 
     /**
-     * Stores the sends that wait, whatever their limits are.
-     *
-     * @param closedMs the time until the socket is closed
-     * @param limitMs the time until the remaining sends are given up
+     * Stores the sends that wait, whatever their limits are, and gives the rest up after a time.
      */
-    public void stop(long closedMs, long limitMs) {
+    public void stop(long limitMs) {
         calls.advanceTo(Presence.LEAVING);
         calls.noteStopping();
-        calls.link.after(closedMs, () -> sequencer.whenSendsEnd().thenRun(this::giveUp));
         calls.link.after(limitMs, this::giveUp);
+        // Without sends, a master that does not respond must not delay the stop.
+        abandoned
+                .thenCompose(_ -> sequencer.whenSendsEnd())
+                .thenRun(() -> calls.link.after(FAREWELL_MS, this::giveUp));
     }
 
     private void giveUp() {

@@ -83,11 +83,6 @@ final class Sequencer {
                 .exceptionally(_ -> null);
     }
 
-    /** Continues after the calls that will never complete, because their link has ended. */
-    void onLinkEnded() {
-        resume(busy.values().stream().filter(step -> step instanceof DeferredCall<?>).toList());
-    }
-
     /** Returns how many sends would be lost unnoticed if the link ended now. */
     long countUnheard() {
         return unconfirmed.stream().filter(Send::mustWait).count();

@@ -1,16 +1,19 @@
 package io.waystation.jmstests.backpressure;
 
+import static io.waystation.system.server.NodeKind.PROCESS;
 import static io.waystation.system.server.NodeKind.WARM;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 
 import io.waystation.drill.cluster.TcpRelay;
+import io.waystation.jmstests.protocols.StompClient;
 import io.waystation.system.drill.QueuePlugins;
 import io.waystation.system.drill.TestCluster;
 
 import jakarta.jms.Connection;
 import jakarta.jms.InvalidClientIDException;
+import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
 
 import org.apache.activemq.ActiveMQConnectionFactory;
@@ -92,6 +95,75 @@ class DepartureTest extends BackPressureFixture {
 
             assertEquals(BEYOND_THE_EXCESS, depth(cluster, queue));
             assertEquals(1_000, depth(cluster, other));
+        }
+    }
+
+    @Test
+    void aTransactionThatWasCommittedBeforeAHangUpIsStored() throws Exception {
+        StompClient script = stomp();
+        script.write("BEGIN", "", "transaction:t");
+        for (int i = 0; i < 20; i++) {
+            script.write(
+                    "SEND", "x".repeat(200 * KB), "destination:/queue/" + queue, "transaction:t");
+        }
+        script.write("COMMIT", "", "transaction:t");
+        script.socket.shutdownOutput();
+
+        awaitDepth(queue, 20);
+    }
+
+    /** The client's kernel discards what it has not transmitted at the node's next heartbeat. */
+    @Test
+    @Tag("full")
+    @Tag("jms")
+    void aCloseThatTimesOutWhileItsConnectionIsPausedLosesNothing() throws Exception {
+        fill(queue, 0);
+        store(other, List.of("input"));
+        Connection connection = connect("openwire");
+        Session session = connection.createSession(Session.CLIENT_ACKNOWLEDGE);
+        assertNotNull(session.createConsumer(session.createQueue(other)).receive(WAIT.toMillis()));
+        Flood flood = new Flood(Sender.on(connection, Style.OPENWIRE_NON_PERSISTENT, queue));
+        flood.awaitPause();
+
+        int sent = flood.end();
+        connection.close();
+
+        // The node frees the input once it knows that the client has gone.
+        expectIn(other, "input");
+        nodes.limit(queue, 0, 0);
+        awaitDepth(queue, 1 + sent);
+    }
+
+    @Test
+    @Tag("full")
+    @Tag("jms")
+    void waitingSendsOutliveTheirMaster() throws Exception {
+        try (Nodes three =
+                new Nodes(new QueuePlugins(new TestCluster(PROCESS, 1, "sync", Map.of())))) {
+            TestCluster cluster = three.plugins.cluster();
+            cluster.cluster().awaitInSync(TestCluster.LIMIT);
+            three.limit(queue, 1, 0);
+            String master = cluster.writableMaster().node();
+            String url =
+                    "tcp://127.0.0.1:"
+                            + three.plugins.port("openwire", master.equals("n2") ? "n3" : "n2");
+            Connection connection =
+                    closeLater(new ActiveMQConnectionFactory(url).createConnection());
+            connection.start();
+            Sender sender = Sender.on(connection, Style.OPENWIRE_NON_PERSISTENT, queue);
+            for (String label : numbers(40)) {
+                sender.send(label, label.endsWith("0") ? 3 * MB : KB);
+            }
+            Sender.on(connection, Style.OPENWIRE, other).sendText("read");
+
+            cluster.cluster().kill(master);
+
+            Session session = connection.createSession();
+            MessageConsumer consumer = session.createConsumer(session.createQueue(queue));
+            for (String label : numbers(40)) {
+                assertEquals(
+                        label, consumer.receive(WAIT.toMillis()).getBody(String.class).strip());
+            }
         }
     }
 

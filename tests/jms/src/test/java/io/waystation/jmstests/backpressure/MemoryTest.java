@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
@@ -137,6 +138,22 @@ class MemoryTest extends BackPressureFixture {
         nodes.limit(queue, 0, FOR_EVER);
         Background.finish(blocked, WAIT);
         awaitDepth(queue, messages);
+    }
+
+    @Test
+    void aPausedClientHoldsLittleMemoryAndIsNotTakenForSilent() throws Exception {
+        fill(queue, 0);
+        StompClient client = stomp("heart-beat:1000,0");
+        Flood flood = new Flood(new Sender.Stomp(client, false, "/queue/" + queue));
+
+        flood.awaitPause();
+
+        await().during(Duration.ofSeconds(5)).until(() -> nodes.closes() == earlierCloses);
+        assertTrue(nodes.memoryBytes() < (Nodes.HEAP_MIB << 20) / 8, "The sends fill the heap");
+        nodes.limit(queue, 0, 0);
+        int sent = flood.end();
+        client.confirm("DISCONNECT", "");
+        awaitDepth(queue, 1 + sent);
     }
 
     /** Together, the frames announce more than the node may hold, so one of them must overdraw. */

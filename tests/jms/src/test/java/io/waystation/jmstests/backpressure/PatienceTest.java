@@ -96,13 +96,13 @@ class PatienceTest extends BackPressureFixture {
         Sender sender = sender(style, queue);
         CompletableFuture<Void> sending =
                 Background.start(() -> {
-                    sender.send(numbers(1_000), 100 * KB);
+                    sender.send(numbers(2_000), 100 * KB);
                     sender.leave();
                 });
         assertThrows(
                 TimeoutException.class,
                 () -> sending.get(SLOW_PHASE.toSeconds(), TimeUnit.SECONDS));
-        receiver("stomp", queue).expect(numbers(1_000));
+        receiver("stomp", queue).expect(numbers(2_000));
         Background.finish(List.of(sending), WAIT);
     }
 
