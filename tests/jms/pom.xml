@@ -195,4 +195,21 @@
       </plugin>
     </plugins>
   </build>
+  <profiles>
+    <profile>
+      <!-- 2,000 clients have 4,500 threads, which starve for allocation buffers in a small young generation and miss their
+           heartbeats. TLS needs the optimizing compiler's intrinsics. -->
+      <id>full</id>
+      <activation>
+        <property>
+          <name>suite</name>
+          <value>back-pressure</value>
+        </property>
+      </activation>
+      <properties>
+        <test.jitLevel>4</test.jitLevel>
+        <test.jvm.flags>-Xms4g -Xmn3g -XX:TLABSize=32k -XX:-ResizeTLAB</test.jvm.flags>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -16,7 +16,13 @@ record Batch(String suite, String module, List<String> classes) {
 
     /** With real processes, these suites measure time or run many nodes. */
     private static final Set<String> DEMANDING =
-            Set.of("console-cluster", "drills", "interop", "migration", "site-loss");
+            Set.of(
+                    "back-pressure",
+                    "console-cluster",
+                    "drills",
+                    "interop",
+                    "migration",
+                    "site-loss");
 
     /** In the short tier, these modules keep a core busy. The others wait half of the time. */
     private static final Set<String> BUSY =

@@ -45,7 +45,7 @@ final class PacedReader implements FrameReader {
     private final Wakeup catchUp;
     private long silenceMsMax = Long.MAX_VALUE;
 
-    /** The ticks since the last read, and those of them at which the node was reading. */
+    /** The ticks since the last read, and those of them at which the client was not paused. */
     private int unreadSeconds;
 
     private int silentSeconds;
@@ -176,7 +176,7 @@ final class PacedReader implements FrameReader {
     /** Call it once a second. Ticks are counted, so that a pause of the node is no silence. */
     void tick() {
         unreadSeconds++;
-        silentSeconds = isReading() ? silentSeconds + 1 : 0;
+        silentSeconds = isBehind() || hasStreamEnded ? 0 : silentSeconds + 1;
         trickledSeconds = intake.tick();
         outflow.tick();
         if (++roundSeconds == ROUND_SECONDS) {
@@ -211,7 +211,7 @@ final class PacedReader implements FrameReader {
         if (trickledSeconds > STALL_SECONDS) {
             return "it has trickled a frame for " + STALL_SECONDS + " s while others waited for it";
         }
-        return intake.isInLargeFrame() && !isBehind() && silentSeconds > STALL_SECONDS
+        return intake.isInLargeFrame() && silentSeconds > STALL_SECONDS
                 ? "it has not continued a large frame for " + STALL_SECONDS + " s"
                 : "";
     }

@@ -36,7 +36,7 @@ class MixedLoadTest {
     }
 
     @Tag("full")
-    @Tag("jms")
+    @Tag("back-pressure")
     @ParameterizedTest(name = "TLS: {0}")
     @ValueSource(booleans = {false, true})
     void twoThousandConnectionsOnThreeNodes(boolean usesTls) throws Exception {
