@@ -41,6 +41,7 @@ public final class Queues implements QueueConnection {
     /** How long a client that has gone keeps its consumers and its client id for its sends. */
     private static final long OVERDUE_MS = 5_000;
 
+    /** How long a stopping plugin waits for the master once a client's sends are stored. */
     private static final long FAREWELL_MS = 1_000;
 
     private final QueueLogin login;
@@ -176,10 +177,10 @@ public final class Queues implements QueueConnection {
 
     @Override
     public CompletionStage<Void> finishSends() {
-        CompletableFuture<Void> finished = new CompletableFuture<>();
+        CompletableFuture<Void> idle = new CompletableFuture<>();
         calls.advanceTo(Presence.LEAVING);
-        calls.whenIdle(() -> finished.complete(null));
-        return finished;
+        calls.whenIdle(() -> idle.complete(null));
+        return idle;
     }
 
     @Override

@@ -40,12 +40,12 @@ import java.util.stream.Stream;
 class MemoryTest extends BackPressureFixture {
     private static final int COMPOSITE_PARTS = 100;
 
-    private final long earlierCloses = nodes.closes();
+    private long expectedCloses = nodes.closes();
 
     @AfterEach
-    void noConnectionWasClosed() {
+    void noOtherConnectionWasClosed() {
         assertEquals(List.of(), nodes.dead(), "A node has died");
-        assertEquals(earlierCloses, nodes.closes());
+        assertEquals(expectedCloses, nodes.closes());
     }
 
     static Stream<Arguments> bursts() {
@@ -148,7 +148,7 @@ class MemoryTest extends BackPressureFixture {
 
         flood.awaitPause();
 
-        await().during(Duration.ofSeconds(5)).until(() -> nodes.closes() == earlierCloses);
+        await().during(Duration.ofSeconds(5)).until(() -> nodes.closes() == expectedCloses);
         assertTrue(nodes.memoryBytes() < (Nodes.HEAP_MIB << 20) / 8, "The sends fill the heap");
         nodes.limit(queue, 0, 0);
         int sent = flood.end();
@@ -156,12 +156,30 @@ class MemoryTest extends BackPressureFixture {
         awaitDepth(queue, 1 + sent);
     }
 
-    /** Together, the frames announce more than the node may hold, so one of them must overdraw. */
+    /** Together, the frames exceed the memory for sends, so one of them must overdraw it. */
     @Test
-    void clientsThatTrickleLargeFramesDoNotStopOthers() throws Exception {
-        int tricklers = 3;
-        int bytes = scaled(16, 32) * MB;
-        CountDownLatch begun = new CountDownLatch(1);
+    void clientsThatTrickleLargeFramesDoNotStopOthers() {
+        Background.finish(overtakeThreeTricklers(scaled(16, 24) * MB), WAIT);
+        awaitDepth(queue, 3);
+    }
+
+    /** Together, the frames exceed even the overdraft, so the third cannot give up its turn. */
+    @Test
+    @Tag("full")
+    void aTricklerThatWithholdsTheLastMemoryIsClosedAfterAMinute() {
+        expectedCloses++;
+
+        List<CompletableFuture<Void>> tricklers = overtakeThreeTricklers(40 * MB);
+
+        await().until(() -> tricklers.stream().allMatch(CompletableFuture::isDone));
+        assertEquals(
+                1, tricklers.stream().filter(CompletableFuture::isCompletedExceptionally).count());
+        awaitDepth(queue, 2);
+    }
+
+    /** Returns the clients, which complete their frames once others have sent large messages. */
+    private List<CompletableFuture<Void>> overtakeThreeTricklers(int bytes) {
+        CountDownLatch begun = new CountDownLatch(3);
         CountDownLatch overtaken = new CountDownLatch(1);
         Background.Action trickler =
                 () -> {
@@ -181,15 +199,14 @@ class MemoryTest extends BackPressureFixture {
                     client.write("x".repeat(left) + "\0");
                     client.expect("RECEIPT");
                 };
-        List<CompletableFuture<Void>> trickling =
-                Stream.generate(() -> Background.start(trickler)).limit(tricklers).toList();
+        List<CompletableFuture<Void>> tricklers =
+                Stream.generate(() -> Background.start(trickler)).limit(3).toList();
         promptly(begun::await);
         for (Style style : Style.heard()) {
             promptly(() -> sender(style, other).send("large", 5 * MB));
         }
         overtaken.countDown();
-        Background.finish(trickling, WAIT);
-        awaitDepth(queue, tricklers);
+        return tricklers;
     }
 
     @Test

@@ -87,9 +87,16 @@ final class JmsBackPressureTest {
     }
 
     @Test
-    void otherClientsAndGatewaysBeforeTheFinalizationGetTheBodyAtOnce() {
+    void otherClientsGetTheBodyAtOnce() {
         assertArrayEquals(body, inlineBody(receiveWithLittleCredit(direct)));
+    }
+
+    @Test
+    void aGatewayGetsTheBodyAtOnceBeforeTheFinalization() {
         node.setFeatureLevel(FeatureLevel.V6);
+        // The fixture's master reads the level when it starts.
+        node.crash();
+
         assertArrayEquals(body, inlineBody(receiveWithLittleCredit(gateway)));
     }
 
