@@ -1,4 +1,4 @@
-package io.waystation.broker.jms.session;
+package io.waystation.broker.jms.store;
 
 import io.waystation.wire.jms.JmsField;
 import io.waystation.wire.jms.JmsFields;
@@ -14,9 +14,9 @@ import java.util.Map;
 import java.util.Objects;
 
 /** The first 128 bits of a deduplication key's SHA-256. */
-record KeyDigest(long high, long low) {
+public record KeyDigest(long high, long low) {
     /** Returns null if the message has no key. */
-    static @Nullable KeyDigest of(JmsFields envelope) {
+    public static @Nullable KeyDigest of(JmsFields envelope) {
         String key = keyOf(envelope);
         if (key.isEmpty()) {
             return null;
@@ -33,7 +33,7 @@ record KeyDigest(long high, long low) {
     }
 
     /** Returns a message's key, or an empty string. */
-    static String keyOf(JmsFields envelope) {
+    public static String keyOf(JmsFields envelope) {
         return Objects.requireNonNullElse(
                 Deduplication.keyOf(envelope.get(JmsField.PROPERTIES, Map.of())), "");
     }

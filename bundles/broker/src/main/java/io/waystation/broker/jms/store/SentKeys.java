@@ -1,9 +1,5 @@
-package io.waystation.broker.jms.session;
+package io.waystation.broker.jms.store;
 
-import io.waystation.broker.jms.store.Row;
-import io.waystation.broker.jms.store.RowWriter;
-import io.waystation.broker.jms.store.Rows;
-import io.waystation.broker.jms.store.Table;
 import io.waystation.spi.env.NodeClock;
 import io.waystation.wire.message.Deduplication;
 
@@ -13,7 +9,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** The {@link Table#SENT_KEY} rows: the keys that destinations have seen within their windows. */
-record SentKeys(Rows rows, NodeClock clock) {
+public record SentKeys(Rows rows, NodeClock clock) {
     /** The content hash of a key that release 1.1.0 has stored. */
     static final long UNKNOWN_CONTENT = 0;
 
@@ -27,10 +23,10 @@ record SentKeys(Rows rows, NodeClock clock) {
      *
      * @param serial orders it among the purges, which a clock could not do reliably
      */
-    record Sent(long sentMs, long expiryMs, long serial, long content) {}
+    public record Sent(long sentMs, long expiryMs, long serial, long content) {}
 
     /** Returns the send that a key would repeat, or null. */
-    @Nullable Sent original(long destination, KeyDigest key, long windowMs) {
+    public @Nullable Sent original(long destination, KeyDigest key, long windowMs) {
         Sent sent = read(destination, key);
         // The window may have been shortened since.
         if (sent == null || clock.wallMs() >= Math.min(sent.expiryMs, sent.sentMs + windowMs)) {
@@ -40,7 +36,7 @@ record SentKeys(Rows rows, NodeClock clock) {
         return purge == null || purge.serial < sent.serial ? sent : null;
     }
 
-    void put(long destination, KeyDigest key, long windowMs, long content) {
+    public void put(long destination, KeyDigest key, long windowMs, long content) {
         forget(destination, key);
         long nowMs = clock.wallMs();
         long expiryMs = nowMs + windowMs;
@@ -54,11 +50,11 @@ record SentKeys(Rows rows, NodeClock clock) {
         rows.put(expiryKey(expiryMs, destination, key), new RowWriter());
     }
 
-    boolean hasAny(long destination) {
+    public boolean hasAny(long destination) {
         return !rows.first(Table.SENT_KEY.key(destination), 1).isEmpty();
     }
 
-    void forget(long destination, KeyDigest key) {
+    public void forget(long destination, KeyDigest key) {
         Sent earlier = read(destination, key);
         if (earlier != null) {
             rows.delete(expiryKey(earlier.expiryMs, destination, key));
@@ -67,7 +63,7 @@ record SentKeys(Rows rows, NodeClock clock) {
     }
 
     /** Voids all keys of a destination with one row, which outlasts them. */
-    void forgetAll(long destination) {
+    public void forgetAll(long destination) {
         put(
                 destination,
                 PURGE,
@@ -76,7 +72,7 @@ record SentKeys(Rows rows, NodeClock clock) {
     }
 
     /** Deletes a bounded number of expired keys, and returns whether more may have expired. */
-    boolean sweep() {
+    public boolean sweep() {
         long nowMs = clock.wallMs();
         byte[] prefix = Table.SENT_KEY_EXPIRY.key();
         if (rows.first(prefix, 1).stream().noneMatch(row -> row.keyPart(0) <= nowMs)) {
