@@ -72,6 +72,14 @@ final class BaselineTest {
                 breaks(released, current));
     }
 
+    @Test
+    void anInterfaceThatOnlyTheNodeImplementsMayGainMethodsButNotLoseThem() {
+        Set<String> released = Set.of("A: extensible", "A: abstract void a()");
+        Set<String> current = Set.of("A: extensible", "A: provided", "A: abstract void b()");
+
+        assertEquals(List.of("removed A: abstract void a()"), breaks(released, current));
+    }
+
     @ParameterizedTest
     @EnumSource
     void commandsFlagsAndSettingsRemain(Released release) throws Exception {
@@ -108,10 +116,13 @@ final class BaselineTest {
         Stream<String> added =
                 current.stream()
                         .filter(line -> line.contains(JavaApi.ABSTRACT) && !released.contains(line))
-                        .filter(line ->
-                                released.contains(
-                                        line.substring(0, line.indexOf(':')) + JavaApi.EXTENSIBLE))
+                        .filter(line -> released.contains(typeOf(line) + JavaApi.EXTENSIBLE))
+                        .filter(line -> !current.contains(typeOf(line) + JavaApi.PROVIDED))
                         .map(line -> "added " + line);
         return Stream.concat(removed.sorted(), added.sorted()).toList();
+    }
+
+    private static String typeOf(String line) {
+        return line.substring(0, line.indexOf(':'));
     }
 }

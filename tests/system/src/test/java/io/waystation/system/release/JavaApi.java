@@ -1,6 +1,9 @@
 package io.waystation.system.release;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.lang.classfile.Attributes;
+import java.lang.classfile.ClassFile;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Member;
@@ -28,6 +31,10 @@ final class JavaApi {
 
     static final String ABSTRACT = ": abstract ";
     static final String EXTENSIBLE = ": extensible";
+
+    /** Marks an interface that only the node implements, so that it may gain methods. */
+    static final String PROVIDED = ": provided";
+
     static final String CANONICAL = ": canonical ";
 
     private JavaApi() {}
@@ -87,7 +94,10 @@ final class JavaApi {
                             loader.loadClass(
                                     entry.getName().replace(".class", "").replace('/', '.'));
                     if (isPublic(type)) {
-                        facts(type)
+                        boolean isProvided = isProviderType(jar, entry);
+                        Stream.concat(
+                                        facts(type).stream(),
+                                        Stream.of(PROVIDED).filter(_ -> isProvided))
                                 .forEach(fact ->
                                         lines.add(
                                                 (type.getName() + fact)
@@ -99,6 +109,18 @@ final class JavaApi {
             }
         }
         return lines;
+    }
+
+    /** Reads the class file, because the annotation is not retained at run time. */
+    private static boolean isProviderType(JarFile jar, JarEntry entry) throws IOException {
+        try (InputStream in = jar.getInputStream(entry)) {
+            return ClassFile.of()
+                    .parse(in.readAllBytes())
+                    .findAttribute(Attributes.runtimeInvisibleAnnotations())
+                    .stream()
+                    .flatMap(attribute -> attribute.annotations().stream())
+                    .anyMatch(each -> each.classSymbol().displayName().equals("ProviderType"));
+        }
     }
 
     private static boolean isPublic(Class<?> type) {
