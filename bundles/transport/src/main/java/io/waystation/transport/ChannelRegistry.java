@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -18,7 +19,9 @@ import java.util.function.Predicate;
  * callback, so all loops iterate over copies.
  */
 final class ChannelRegistry {
-    private final Map<String, ChannelEndpoint> endpoints = new HashMap<>();
+    /** They connect in the order of their opening, so that clocks are compared before elections. */
+    private final Map<String, ChannelEndpoint> endpoints = new LinkedHashMap<>();
+
     private final Map<NodeId, Link> links = new ConcurrentHashMap<>();
 
     /**

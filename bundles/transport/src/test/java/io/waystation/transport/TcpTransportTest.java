@@ -20,6 +20,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,6 +63,26 @@ class TcpTransportTest {
             assertEquals(10_000, lines.stream().filter(l -> l.startsWith("n2")).count());
             assertEquals(Set.of(N1, N2, N3), cluster.transport("n1").nodes());
             assertFalse(channels.get(0).send(N1, text("to itself")));
+        }
+    }
+
+    @Test
+    void aNewConnectionAnnouncesTheChannelsInTheOrderOfTheirOpening() throws IOException {
+        List<String> names = List.of("clock", "raft", "election");
+        try (Cluster cluster = new Cluster("n1", "n2")) {
+            TcpTransport node = cluster.start("n2", 0);
+            names.forEach(name -> node.open(name, new RecordingListener()));
+            try (RawPeer peer = new RawPeer(node.port())) {
+                peer.agree(N1);
+
+                List<String> announced = new ArrayList<>();
+                while (!announced.containsAll(names)) {
+                    int length = ByteBuffer.wrap(peer.receive(Frames.LENGTH_BYTES)).getInt();
+                    String frame = new String(peer.receive(length), StandardCharsets.ISO_8859_1);
+                    names.stream().filter(frame::endsWith).forEach(announced::add);
+                }
+                assertEquals(names, announced);
+            }
         }
     }
 
