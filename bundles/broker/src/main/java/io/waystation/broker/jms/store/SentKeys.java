@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 /** The {@link Table#SENT_KEY} rows: the keys that destinations have seen within their windows. */
 public record SentKeys(Rows rows, NodeClock clock) {
     /** The content hash of a key that release 1.1.0 has stored. */
-    static final long UNKNOWN_CONTENT = 0;
+    public static final long UNKNOWN_CONTENT = 0;
 
     private static final int SWEPT_MAX = 2_000;
 
