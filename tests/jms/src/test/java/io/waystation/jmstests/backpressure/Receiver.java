@@ -20,6 +20,9 @@ import java.util.concurrent.TimeUnit;
 
 /** An application that consumes a queue, and notes the labels of its texts. Thread-safe. */
 final class Receiver implements AutoCloseable {
+    /** Follows the last label of a receiver that has failed. No label has a space. */
+    private static final String END = "the end";
+
     private final BlockingQueue<String> labels = new LinkedBlockingQueue<>();
     private final AutoCloseable client;
     private final CompletableFuture<Void> reading;
@@ -62,12 +65,13 @@ final class Receiver implements AutoCloseable {
                                 text.contains(" ") ? text.substring(0, text.indexOf(' ')) : text);
                     }
                 });
+        var _ = reading.whenComplete((_, _) -> labels.add(END));
     }
 
     /** Returns the next label, or null if none arrives in time. */
     String poll(Duration limit) throws InterruptedException {
         String label = labels.poll(limit.toMillis(), TimeUnit.MILLISECONDS);
-        if (label == null && reading.isDone()) {
+        if (END.equals(label)) {
             throw new AssertionError("The receiver has failed", reading.exceptionNow());
         }
         return label;
