@@ -47,7 +47,12 @@ final class Receiver implements AutoCloseable {
                         return frame.body();
                     };
         } else {
-            Connection connection = nodes.connect(protocol);
+            // ActiveMQ's reading thread would otherwise start a thread for the session. Among
+            // thousands of closing clients, that takes so long that it misses its keep-alives.
+            Connection connection =
+                    protocol.equals("openwire")
+                            ? nodes.connect(protocol, "alwaysSessionAsync=false")
+                            : nodes.connect(protocol);
             Session session = connection.createSession();
             MessageConsumer consumer = session.createConsumer(session.createQueue(queue));
             client = connection;
