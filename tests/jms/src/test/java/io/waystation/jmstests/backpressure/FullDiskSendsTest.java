@@ -54,7 +54,7 @@ class FullDiskSendsTest {
             for (Style style : Style.unheard()) {
                 senders.add(Background.start(() -> sendAndLeave(nodes, style)));
             }
-            await().until(() -> nodes.memoryBytes("waiting") > senders.size() * MB);
+            await().until(() -> nodes.memoryBytes("waiting") > (long) senders.size() * MB);
             assertStays(() ->
                     Style.unheard().forEach(style -> assertEquals(0, nodes.depth(style.name()))));
             disk.remove("ballast");
