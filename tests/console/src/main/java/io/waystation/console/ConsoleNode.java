@@ -16,6 +16,7 @@ import io.waystation.system.server.CommandLine.Outcome;
 import io.waystation.system.server.MessageServer;
 import io.waystation.system.server.ServerKind;
 import io.waystation.system.server.ServerSettings;
+import io.waystation.system.server.SmallDisk;
 
 import org.awaitility.Awaitility;
 
@@ -57,11 +58,23 @@ final class ConsoleNode implements AutoCloseable {
         return start(ServerSettings.defaults().asProcess(), settings);
     }
 
+    /** Like {@link #startProcess}, with a home directory over which a small disk is mounted. */
+    static ConsoleNode startOn(SmallDisk disk, Path home, String... settings) {
+        return start(
+                ServerSettings.defaults().asProcess().startedBy(disk.commandPrefix()),
+                home,
+                settings);
+    }
+
     private static ConsoleNode start(ServerSettings kind, String... settings) {
+        return start(kind, ServerKind.WAYSTATION.newDirectory(), settings);
+    }
+
+    private static ConsoleNode start(ServerSettings kind, Path home, String... settings) {
         int port = FreePorts.allocate(1);
         List<String> all = new ArrayList<>(List.of("console.port=" + port));
         all.addAll(List.of(settings));
-        MessageServer server = ServerKind.WAYSTATION.create(kind.with(all));
+        MessageServer server = ServerKind.WAYSTATION.create(kind.with(all), home);
         server.start();
         return new ConsoleNode(server, port);
     }

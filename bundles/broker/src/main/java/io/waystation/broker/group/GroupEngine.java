@@ -297,6 +297,7 @@ public final class GroupEngine {
                                 disk,
                                 isEverySiteAtLevel4,
                                 meter::currentBytes,
+                                listeners.topics()::broadcastTopics,
                                 listeners.retention()),
                         setup,
                         settings,

@@ -31,6 +31,7 @@ import org.slf4j.LoggerFactory;
 
 import java.util.Collection;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -241,6 +242,11 @@ final class BrokerEvents {
                         return session != null && !session.isBroadcasting();
                     })
                     .toList();
+        }
+
+        @Override
+        public Set<String> broadcastTopics() {
+            return parts().services.sessions().broadcastTopics();
         }
 
         @Override

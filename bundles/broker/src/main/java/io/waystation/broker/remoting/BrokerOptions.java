@@ -120,6 +120,7 @@ public record BrokerOptions(
     public Map<String, String> ownOptions(String currentStrategy, Retention inForce) {
         Map<String, String> own = new TreeMap<>(replicas.options.asMap());
         own.putAll(inForce.asMap());
+        own.remove(GroupOptions.RETENTION_HOURS, "");
         own.put(GroupOptions.STRATEGY, currentStrategy);
         return own;
     }

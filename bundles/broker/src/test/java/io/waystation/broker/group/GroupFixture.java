@@ -88,6 +88,9 @@ public final class GroupFixture
     /** The producer groups that count as connected for transaction checks. */
     public final Set<String> producers = new HashSet<>();
 
+    /** The topics to which only broadcasting consumers count as connected. */
+    public final Set<String> broadcastTopics = new HashSet<>();
+
     public final List<TransactionCheck> checks = new ArrayList<>();
 
     private @Nullable ReplicaListener listener;
@@ -408,6 +411,11 @@ public final class GroupFixture
     public void onTopics(Collection<TopicSettings> changed, Collection<TopicSettings> deleted) {
         changed.forEach(topic -> events.add("made " + topic.name()));
         deleted.forEach(topic -> events.add("gone " + topic.name()));
+    }
+
+    @Override
+    public Set<String> broadcastTopics() {
+        return broadcastTopics;
     }
 
     @Override

@@ -350,6 +350,7 @@ final class ReplicaMastership implements Mastership {
         node.executor()
                 .execute(() -> {
                     ownOptions.putAll(changed);
+                    changed.keySet().forEach(option -> ownOptions.remove(option, ""));
                     applyOptions(documentOptions);
                 });
     }

@@ -285,7 +285,11 @@ public final class ConsumerGroups {
                         DELETE_GROUP,
                         new Change(group, "", ""),
                         () -> {
-                            awaitExisting(group);
+                            cluster.awaitMasters();
+                            // A pull consumer can have offsets without having created its group.
+                            if (!exists(group) && cluster.admin().progress(group).isEmpty()) {
+                                throw cluster.absent(Rejection.NO_GROUP, group);
+                            }
                             cluster.admin().deleteGroup(group);
                         });
     }

@@ -210,7 +210,7 @@ public interface Mastership {
 
     /**
      * Replaces some of the options that the replica reports where the configuration document sets
-     * none.
+     * none. An empty value removes an option.
      */
     default void updateOwnOptions(Map<String, String> changed) {
         // The default implementation reports no options.

@@ -102,7 +102,9 @@ public record Setting(
      * empty string.
      */
     public String unit() {
-        return type instanceof ValueType.Whole ? Quantities.unitName(key) : "";
+        return type instanceof ValueType.Whole || type instanceof ValueType.OptionalWhole
+                ? Quantities.unitName(key)
+                : "";
     }
 
     /**

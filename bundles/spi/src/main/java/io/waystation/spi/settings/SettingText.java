@@ -96,7 +96,8 @@ public final class SettingText {
             case ValueType.Choice choice ->
                     choice.words().stream().filter(bare::equalsIgnoreCase).findFirst().orElse(bare);
             case ValueType.Words _, ValueType.Times _ -> lowerCase;
-            case ValueType.Whole _ -> Quantities.inUnitOf(setting.key(), bare).orElse(bare);
+            case ValueType.Whole _, ValueType.OptionalWhole _ ->
+                    Quantities.inUnitOf(setting.key(), bare).orElse(bare);
             default -> bare;
         };
     }

@@ -18,6 +18,7 @@ final class ValidValues {
                     max == Long.MAX_VALUE
                             ? Text.of("VALUES_AT_LEAST", "an integer of at least {0}", min)
                             : Text.of("VALUES_BETWEEN", "an integer from {0} to {1}", min, max);
+            case ValueType.OptionalWhole(ValueType.Whole whole) -> orEmpty(whole);
             case ValueType.Flag _ -> Text.of("VALUES_FLAG", "true or false");
             case ValueType.Choice choice ->
                     Text.of("VALUES_CHOICE", "one of {0}", String.join(", ", choice.words()));

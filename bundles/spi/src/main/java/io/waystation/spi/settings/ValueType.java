@@ -66,6 +66,19 @@ public interface ValueType {
         }
     }
 
+    /** A {@link Whole}, or empty. The value is a {@code Long}, or an empty {@code String}. */
+    record OptionalWhole(Whole whole) implements ValueType {
+        @Override
+        public Object parse(String text) {
+            return text.isEmpty() ? text : whole.parse(text);
+        }
+
+        @Override
+        public String range() {
+            return ValidValues.of(this).toString();
+        }
+    }
+
     /** {@code true} or {@code false}. */
     record Flag() implements ValueType {
         @Override

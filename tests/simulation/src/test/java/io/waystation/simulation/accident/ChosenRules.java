@@ -65,11 +65,11 @@ final class ChosenRules {
         return !clientUsers.remove(name) && clientUsers.add(name);
     }
 
-    /** Returns the age at which messages expire. */
+    /** Returns the age at which unread messages expire. */
     long retentionHours() {
         String option = at(EVERYWHERE).get(Rule.GROUP_HOURS);
-        long hours = Long.parseLong(option.isEmpty() ? at(EVERYWHERE).get(Rule.HOURS) : option);
-        return hours == 0 ? Long.MAX_VALUE : hours;
+        String hours = option.isEmpty() ? at(EVERYWHERE).get(Rule.HOURS) : option;
+        return hours.isEmpty() || hours.equals("0") ? Long.MAX_VALUE : Long.parseLong(hours);
     }
 
     /** Asserts that a node reports the chosen values as those in force. */

@@ -93,6 +93,7 @@ record Rule(Setting setting) {
     List<?> values() {
         return switch (setting.type()) {
             case ValueType.Whole range -> SAMPLES.getOrDefault(key(), numbers(range));
+            case ValueType.OptionalWhole _ -> SAMPLES.getOrDefault(key(), List.of());
             case ValueType.Flag _ -> List.of(true, false);
             case ValueType.Choice choice -> choice.words();
             case ValueType.Times _ -> List.of("7s", "3m", "1h");

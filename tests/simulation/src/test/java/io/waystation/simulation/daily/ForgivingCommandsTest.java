@@ -11,6 +11,7 @@ import io.waystation.client.ClientOptions;
 import io.waystation.client.Message;
 import io.waystation.client.Producer;
 import io.waystation.client.ProducerOptions;
+import io.waystation.client.Puller;
 import io.waystation.client.Waystation;
 import io.waystation.client.WaystationException;
 import io.waystation.jms.WaystationConnectionFactory;
@@ -37,6 +38,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 import javax.jms.JMSContext;
@@ -188,6 +190,23 @@ final class ForgivingCommandsTest {
         for (String kind : List.of("topic", "group", "jms-queue")) {
             String deleted = run("undelete " + kind);
             assertFalse(deleted.toLowerCase(Locale.ROOT).contains("preview"), deleted);
+        }
+    }
+
+    @Test
+    void aReaderThatHasOnlyOffsetsCanBeDeleted() throws Exception {
+        create("pulled");
+        try (Waystation client = Waystation.connect(ClientOptions.of(cluster.nameServer()))) {
+            for (String group : List.of("by-command", "by-api")) {
+                Puller puller = client.puller(group);
+                puller.commit(puller.queues("pulled").getFirst(), 0);
+            }
+            assertEquals(Set.of("by-command", "by-api"), client.admin().consumerGroups("pulled"));
+
+            client("group delete by-command");
+            cluster.admin().delete("/groups/by-api");
+
+            assertEquals(Set.of(), client.admin().consumerGroups("pulled"));
         }
     }
 

@@ -33,6 +33,13 @@ final class Model {
     private final Map<String, Limits> limits = new HashMap<>();
     long nowMs;
 
+    /** Whether an operator has set {@link #GROUP_AGE_MS}. Otherwise the defaults apply. */
+    final boolean hasGroupAge;
+
+    Model(boolean hasGroupAge) {
+        this.hasGroupAge = hasGroupAge;
+    }
+
     record Queue(int broker, int id) {}
 
     /** An acknowledged message. */
@@ -144,7 +151,7 @@ final class Model {
     }
 
     /** The limits that the operator last named for a topic; null where there is none. */
-    static final class Limits {
+    final class Limits {
         Long ageMs;
         Long bytes;
         Long consumedAgeMs;
@@ -154,7 +161,9 @@ final class Model {
 
         /** Returns the age at which unread messages leave. */
         long unreadAgeMs() {
-            return ageMs != null ? ageMs : consumedAgeMs != null ? Long.MAX_VALUE : GROUP_AGE_MS;
+            return ageMs != null
+                    ? ageMs
+                    : consumedAgeMs != null || !hasGroupAge ? Long.MAX_VALUE : GROUP_AGE_MS;
         }
     }
 

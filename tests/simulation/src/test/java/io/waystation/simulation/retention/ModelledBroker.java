@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.broker.group.GroupFixture;
+import io.waystation.broker.group.config.DataRules;
 import io.waystation.broker.group.config.GroupSetup;
 import io.waystation.broker.group.format.Removal;
 import io.waystation.broker.group.format.TopicSettings;
@@ -86,7 +87,10 @@ final class ModelledBroker {
 
     private void start(MemoryGroupStore store) {
         GroupSetup.Retention limits =
-                new GroupSetup.Retention(Model.GROUP_AGE_MS, 0, GroupSetup.Retention.CONSUMED_ONLY);
+                model.hasGroupAge
+                        ? new GroupSetup.Retention(
+                                Model.GROUP_AGE_MS, 0, GroupSetup.Retention.CONSUMED_ONLY)
+                        : DataRules.DEFAULT.retention();
         group = new GroupFixture(name().value(), store, true, limits);
         group.environment.setWallMs(world.wallMs());
         announced = new AnnouncedReaders(group.environment);

@@ -13,6 +13,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
@@ -55,7 +56,7 @@ class RetentionModelTest {
         JUMP_CLOCK(1),
         FOLLOW_ADVICE(2),
         WAIT_MINUTES(5),
-        WAIT_AN_HOUR(1),
+        OUTLAST_THE_GROUP_AGE(1),
         WAIT_A_DAY(1);
 
         static final List<Action> WEIGHTED =
@@ -75,12 +76,24 @@ class RetentionModelTest {
 
     @Test
     void noRuleDeletesAMessageThatIsOwedOrPromised() {
-        List<Long> removed = Seeds.run(SEEDS, RetentionModelTest::runOrShrink);
+        runSeeds(true);
+    }
+
+    /**
+     * Only a topic's policy or an operator's command lets the model lose an unread message here.
+     */
+    @Test
+    void defaultSettingsDeleteNothingUnread() {
+        runSeeds(false);
+    }
+
+    private static void runSeeds(boolean hasGroupAge) {
+        List<Long> removed = Seeds.run(SEEDS, seed -> runOrShrink(seed, hasGroupAge));
 
         assertTrue(removed.stream().anyMatch(count -> count > 0), "no message was ever removed");
     }
 
-    private static long runOrShrink(long seed) {
+    private static long runOrShrink(long seed, boolean hasGroupAge) {
         Random random = new Random(seed);
         List<Step> steps =
                 Stream.generate(() ->
@@ -88,28 +101,28 @@ class RetentionModelTest {
                         .limit(STEPS)
                         .toList();
         try {
-            return run(steps);
+            return run(steps, hasGroupAge);
         } catch (AssertionError e) {
-            List<Step> needed = shrink(steps);
+            List<Step> needed = shrink(steps, hasGroupAge);
             throw new AssertionError(
                     "These steps fail: " + needed.stream().map(Step::action).toList(),
-                    failure(needed).orElse(e));
+                    failure(needed, hasGroupAge).orElse(e));
         }
     }
 
-    private static List<Step> shrink(List<Step> failing) {
+    private static List<Step> shrink(List<Step> failing, boolean hasGroupAge) {
         List<Step> steps = failing;
         for (int i = steps.size() - 1; i >= 0; i--) {
             List<Step> fewer = new ArrayList<>(steps);
             fewer.remove(i);
-            steps = failure(fewer).isPresent() ? fewer : steps;
+            steps = failure(fewer, hasGroupAge).isPresent() ? fewer : steps;
         }
         return steps;
     }
 
-    private static Optional<AssertionError> failure(List<Step> steps) {
+    private static Optional<AssertionError> failure(List<Step> steps, boolean hasGroupAge) {
         try {
-            run(steps);
+            run(steps, hasGroupAge);
             return Optional.empty();
         } catch (AssertionError e) {
             return Optional.of(e);
@@ -117,8 +130,8 @@ class RetentionModelTest {
     }
 
     /** Returns how many messages were removed. */
-    private static long run(List<Step> steps) {
-        World world = new World();
+    private static long run(List<Step> steps, boolean hasGroupAge) {
+        World world = new World(hasGroupAge);
         for (Step step : steps) {
             perform(step.action, world, new Random(step.seed));
             world.settle();
@@ -159,7 +172,8 @@ class RetentionModelTest {
             case JUMP_CLOCK -> operator.jumpClock();
             case FOLLOW_ADVICE -> operator.followAdvice();
             case WAIT_MINUTES -> world.advance(330_000);
-            case WAIT_AN_HOUR -> world.leap(3_600_000);
+            case OUTLAST_THE_GROUP_AGE ->
+                    world.leap(TimeUnit.HOURS.toMillis(world.model.hasGroupAge ? 1 : 73));
             case WAIT_A_DAY -> world.leap(Deletion.WINDOW_MS);
         }
     }

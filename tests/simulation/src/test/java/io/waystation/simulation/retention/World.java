@@ -26,7 +26,7 @@ final class World {
 
     private static final long OBSERVATION_MS = 10_000;
 
-    final Model model = new Model();
+    final Model model;
     final List<ModelledBroker> brokers = new ArrayList<>();
 
     /** When each topic or consumer group was last deleted. */
@@ -34,7 +34,8 @@ final class World {
 
     private final StepEnvironment clock = new StepEnvironment();
 
-    World() {
+    World(boolean hasGroupAge) {
+        model = new Model(hasGroupAge);
         addBroker();
     }
 

@@ -59,6 +59,26 @@ final class DataSettingsTest {
     }
 
     @Test
+    void theRestoredDefaultKeepsUnreadMessagesUnlessOnlyBroadcastingConsumersReadThem()
+            throws Exception {
+        nodes.startInCluster("a1", "g1", Map.of(HOURS, "24"));
+        fill("a1");
+        save("a1", "");
+        restartOnDay4("a1");
+        awaitHours("a1", "");
+        assertEquals(MESSAGES, trimAndCount("a1"));
+
+        try (Waystation client =
+                        Waystation.connect(ClientOptions.of(nodes.nameServerOf("a1").endpoint()));
+                Consumer _ =
+                        client.consumer(
+                                ConsumerOptions.group("screens").subscribe("T").broadcasting(),
+                                _ -> {})) {
+            nodes.await("the default age", () -> trimAndCount("a1") == 0);
+        }
+    }
+
+    @Test
     void aNodeThatJoinsLaterKeepsTheRetention() throws Exception {
         nodes.startInCluster("a1", "g1");
         fill("a1");
@@ -205,6 +225,7 @@ final class DataSettingsTest {
     void aTopicPolicyFollowsASwitchover() throws Exception {
         nodes.startStandalone("a1", "b1");
         fill("a1");
+        save("a1", "3d");
         nodes.api("a1").post(POLICIES, Map.of("pattern", "T", "limits", Map.of("age", "7d")));
         nodes.pair(Map.of());
         restartOnDay4("a1");
@@ -261,7 +282,7 @@ final class DataSettingsTest {
             assertTrue(node.execute("retention", "list").contains("%DLQ%*"));
             assertTrue(
                     node.execute("retention", "show", "g1", "--json")
-                            .contains("\"retentionHours\":72"));
+                            .contains("\"retentionHours\":0,\"consumedHours\":72"));
 
             assertTrue(
                     node.execute("retention", "purge", "T", "--dry-run", "--json")

@@ -125,7 +125,7 @@ final class NodeSettingsTest {
         Map<String, String> changes = Map.of(HOURS, "2d");
         JsonNode plan =
                 api.post(PATH, Map.of("nodes", name(1), "changes", changes, "preview", true));
-        assertEquals(List.of("72"), plan.findValuesAsText("before"));
+        assertEquals(List.of(""), plan.findValuesAsText("before"));
         assertEquals(List.of("48"), plan.findValuesAsText("after"));
         assertContains(plan.path("effects"), "older than 2 d are deleted permanently");
         assertEquals(files, files());
@@ -135,11 +135,11 @@ final class NodeSettingsTest {
                 List.of(files.get(0), files.get(1) + HOURS + " = 48\n", files.get(2)), files());
         JsonNode hours = setting(HOURS);
         assertEquals("hours", hours.at("/declaration/unit").asText());
-        assertEquals(List.of("72", "72", "72"), hours.findValuesAsText("effective"));
-        assertEquals(List.of("72", "48", "72"), hours.findValuesAsText("saved"));
+        assertEquals(List.of("", "", ""), hours.findValuesAsText("effective"));
+        assertEquals(List.of("", "48", ""), hours.findValuesAsText("saved"));
         assertEquals(List.of("IN_EFFECT", "PENDING", "IN_EFFECT"), hours.findValuesAsText("state"));
         assertEquals("[\"" + name(1) + "\"]", api.get(PATH + "/apply").path("pending").toString());
-        assertContains(api.get("/audit"), name(1) + ": {" + HOURS + "=72}");
+        assertContains(api.get("/audit"), name(1) + ": {" + HOURS + "=}");
 
         api.post(PATH, Map.of("changes", Map.of(HOURS, "")));
         assertEquals(files, files());

@@ -84,14 +84,49 @@ final class RetentionUpgradeTest {
         }
     }
 
+    /**
+     * Release 1.2.0 has stored its default of 72 hours in the log, and applies it to all messages.
+     */
+    @Test
+    void aClusterWithTheFormerDefaultKeepsUnreadMessagesAfterItsUpgrade() throws Throwable {
+        try (Deployment nodes =
+                new Deployment(
+                        Released.SIXTH.installed(),
+                        "sync",
+                        1,
+                        ServerKind.WAYSTATION.newDirectory())) {
+            startWithBacklog(nodes, List.of("", "", ""), Duration.ZERO);
+            nodes.makeMaster(Deployment.GROUP, Deployment.FIRST);
+            assertBacklogSurvivesSteps(
+                    nodes,
+                    () -> nodes.install("n3", Release.CURRENT),
+                    () -> nodes.makeMaster(Deployment.GROUP, "n3"),
+                    () -> nodes.install("n2", Release.CURRENT),
+                    () -> nodes.install("n1", Release.CURRENT));
+
+            nodes.cluster().stop();
+            startWithClockOffset(nodes, AGE);
+            nodes.run("retention", "resume", Deployment.GROUP, "--yes");
+            assertEquals(MESSAGES, backlogAfterRetention(nodes));
+            assertAnAgeDeletesTheBacklog(nodes);
+        }
+    }
+
     /** Stores the backlog with clocks that are behind, and restarts the nodes with correct ones. */
     private static void startWithOldBacklog(Deployment nodes) throws IOException {
+        startWithBacklog(nodes, LINES, AGE.negated());
+        nodes.cluster().stop();
+        startWithClockOffset(nodes, Duration.ZERO);
+    }
+
+    private static void startWithBacklog(Deployment nodes, List<String> lines, Duration clockOffset)
+            throws IOException {
         for (String node : nodes.nodes()) {
             Path settings = nodes.cluster().home(node).resolve("etc/waystation.properties");
-            String line = LINES.get(nodes.nodes().indexOf(node));
+            String line = lines.get(nodes.nodes().indexOf(node));
             Files.writeString(settings, Files.readString(settings).replaceAll(HOURS + ".*", line));
         }
-        startWithClockOffset(nodes, AGE.negated());
+        startWithClockOffset(nodes, clockOffset);
         try (Waystation client = nodes.connect();
                 Producer producer =
                         client.producer(ProducerOptions.group("Writer").timeoutMs(60_000))) {
@@ -99,8 +134,6 @@ final class RetentionUpgradeTest {
                 producer.send(Message.of(TOPIC, "order " + i));
             }
         }
-        nodes.cluster().stop();
-        startWithClockOffset(nodes, Duration.ZERO);
     }
 
     private static void startWithClockOffset(Deployment nodes, Duration offset) throws IOException {
@@ -109,7 +142,7 @@ final class RetentionUpgradeTest {
         nodes.awaitWritable();
     }
 
-    private static void assertBacklogSurvives(Deployment nodes, Executable... steps)
+    private static void assertBacklogSurvivesSteps(Deployment nodes, Executable... steps)
             throws Throwable {
         nodes.awaitWritable();
         nodes.run("retention", "resume", Deployment.GROUP, "--yes");
@@ -122,6 +155,11 @@ final class RetentionUpgradeTest {
             load.check();
         }
         nodes.assertNothingWasUndecodable();
+    }
+
+    private static void assertBacklogSurvives(Deployment nodes, Executable... steps)
+            throws Throwable {
+        assertBacklogSurvivesSteps(nodes, steps);
         for (String node : nodes.nodes()) {
             Deployment.eventually()
                     .untilAsserted(() ->
@@ -139,7 +177,11 @@ final class RetentionUpgradeTest {
                                                     .findValuesAsText("effective"))));
         }
 
-        // Only the limit has kept the backlog: on request, the default deletes it.
+        assertAnAgeDeletesTheBacklog(nodes);
+    }
+
+    /** Shows that only the limits have kept the backlog. */
+    private static void assertAnAgeDeletesTheBacklog(Deployment nodes) throws Exception {
         nodes.run("config", "set", "group.g1.retentionHours=72");
         Deployment.eventually().until(() -> backlogAfterRetention(nodes) == 0);
     }

@@ -28,6 +28,9 @@ record AlarmRemedies(ConsoleView view) {
         if (alarm.type().owner() == AlarmType.Owner.READER && !alarm.topics().isEmpty()) {
             return Links.topic(alarm.topics().getFirst());
         }
+        if (alarm.type().button().equals("free-backlog")) {
+            return alarm.item();
+        }
         return alarm.type().button().isEmpty()
                 ? alarm.fill(
                         alarm.type().page(),
@@ -40,14 +43,12 @@ record AlarmRemedies(ConsoleView view) {
         String id = alarm.type().button();
         String target = target(alarm);
         return switch (id) {
-            case "" ->
-                    Optional.of(target)
-                            .filter(url -> !url.isEmpty() && isElsewhere(url))
-                            .map(this::link);
+            case "" -> linkTo(target);
             case "jms-open" ->
                     Optional.of(jmsPage(alarm.of()))
                             .filter(this::isElsewhere)
                             .map(url -> view.button(id, () -> Links.open(url)));
+            case "free-backlog" -> new BacklogRemedy(this).of(target);
             case "release-space" ->
                     offer(RetentionActions.RELEASE_SPACE, id, () -> releaseSpace(target));
             case "resume-retention" ->
@@ -56,6 +57,11 @@ record AlarmRemedies(ConsoleView view) {
                     offer(RetentionActions.CONFIRM_RETENTION, id, () -> confirmRetention(target));
             default -> throw new IllegalStateException("There is no button " + id);
         };
+    }
+
+    /** Returns a link to a page, unless that is the current one. */
+    Optional<Component> linkTo(String url) {
+        return !url.isEmpty() && isElsewhere(url) ? Optional.of(link(url)) : Optional.empty();
     }
 
     private boolean isElsewhere(String url) {

@@ -1,6 +1,7 @@
 package io.waystation.broker.group.config;
 
 import io.waystation.spi.settings.catalog.SettingsCatalog;
+import io.waystation.spi.settings.data.DefaultAge;
 
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -28,11 +29,7 @@ public record DataRules(
                         (int) values.number("broker.defaultQueues"),
                         values.flag("broker.autoCreateGroup"),
                         (int) values.number("broker.message.bytesMax")),
-                new GroupSetup.Retention(
-                                TimeUnit.HOURS.toMillis(values.number("broker.retention.hours")),
-                                values.number("broker.retention.bytes"),
-                                (int) values.number("broker.retention.diskPercent"))
-                        .with(texts),
+                values.retention().with(texts),
                 new GroupSetup.Pending(
                         DelayLevels.parse(values.get("broker.delay.levels").toString()),
                         TimeUnit.DAYS.toMillis(values.number("broker.timer.daysMax")),
@@ -49,6 +46,15 @@ public record DataRules(
     private record Values(Map<String, String> texts) {
         Object get(String key) {
             return SettingsCatalog.get(key).valueIn(texts);
+        }
+
+        GroupSetup.Retention retention() {
+            long bytes = number("broker.retention.bytes");
+            int diskPercent = (int) number("broker.retention.diskPercent");
+            return get(DefaultAge.KEY) instanceof Long hours
+                    ? new GroupSetup.Retention(TimeUnit.HOURS.toMillis(hours), bytes, diskPercent)
+                    : new GroupSetup.Retention(
+                            0, bytes, diskPercent, TimeUnit.HOURS.toMillis(DefaultAge.HOURS));
         }
 
         long number(String key) {

@@ -82,18 +82,30 @@ public record GroupSetup(
     /**
      * The retention policy.
      *
-     * @param ageMsMax the age after which messages are deleted; 0 for no limit
+     * @param ageMsMax the age after which messages are deleted, read or not; 0 for no limit
      * @param bytesMax the log size above which the oldest messages are deleted; 0 for no limit
      * @param diskPercentMax the disk usage above which the oldest messages are deleted, if that can
      *     free enough space; 100 for no limit, or {@link #CONSUMED_ONLY}
+     * @param defaultAgeMs the age after which consumed messages are deleted; 0 if an operator has
+     *     set {@code ageMsMax}
      */
-    public record Retention(long ageMsMax, long bytesMax, int diskPercentMax) {
+    public record Retention(long ageMsMax, long bytesMax, int diskPercentMax, long defaultAgeMs) {
         /** The default for {@code diskPercentMax}: disk pressure deletes only consumed messages. */
         public static final int CONSUMED_ONLY = 0;
 
         public static final Retention FOREVER = new Retention(0, 0, 100);
 
         private static final int CONSUMED_DISK_PERCENT = 85;
+
+        /** Creates a policy whose age limit an operator has set. */
+        public Retention(long ageMsMax, long bytesMax, int diskPercentMax) {
+            this(ageMsMax, bytesMax, diskPercentMax, 0);
+        }
+
+        /** Returns the age after which consumed messages are deleted; 0 for no limit. */
+        public long consumedAgeMs() {
+            return Math.max(ageMsMax, defaultAgeMs);
+        }
 
         public boolean deletesUnreadForSpace() {
             return diskPercentMax != CONSUMED_ONLY && diskPercentMax < 100;
@@ -106,12 +118,13 @@ public record GroupSetup(
 
         /**
          * Returns the age and size limits, keyed by their option names in the cluster's
-         * configuration document. The disk limit is omitted because it has no such option.
+         * configuration document. The disk limit is omitted because it has no such option. The age
+         * is empty if it is not set.
          */
         public Map<String, String> asMap() {
             return Map.of(
                     GroupOptions.RETENTION_HOURS,
-                    Long.toString(TimeUnit.MILLISECONDS.toHours(ageMsMax)),
+                    defaultAgeMs > 0 ? "" : Long.toString(TimeUnit.MILLISECONDS.toHours(ageMsMax)),
                     GroupOptions.RETENTION_BYTES,
                     Long.toString(bytesMax));
         }
@@ -127,7 +140,8 @@ public record GroupSetup(
             return new Retention(
                     hours == null ? ageMsMax : TimeUnit.HOURS.toMillis(Long.parseLong(hours)),
                     bytes == null ? bytesMax : Long.parseLong(bytes),
-                    diskPercentMax);
+                    diskPercentMax,
+                    hours == null ? defaultAgeMs : 0);
         }
 
         /**

@@ -4,6 +4,7 @@ import io.waystation.broker.group.format.TopicSettings;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Receives topic changes, and decides which topics a send may create. Called on the group's
@@ -19,6 +20,11 @@ public interface TopicListener {
     /** Returns the connected consumer groups that subscribe to a topic and do not broadcast. */
     default Collection<String> subscribers(String topic) {
         return List.of();
+    }
+
+    /** Returns the topics to which only broadcasting consumer groups are connected. */
+    default Set<String> broadcastTopics() {
+        return Set.of();
     }
 
     /**

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
@@ -32,10 +33,18 @@ final class PolicyCutoffs {
 
     private final GroupState state;
     private final GroupView view;
+    private final Supplier<Set<String>> neverConsumed;
 
-    PolicyCutoffs(GroupState state, GroupView view) {
+    /**
+     * Creates the translator.
+     *
+     * @param neverConsumed supplies the topics in which the default age also deletes unread
+     *     messages
+     */
+    PolicyCutoffs(GroupState state, GroupView view, Supplier<Set<String>> neverConsumed) {
         this.state = state;
         this.view = view;
+        this.neverConsumed = neverConsumed;
     }
 
     /**
@@ -67,7 +76,30 @@ final class PolicyCutoffs {
         addRetriesOfOtherTopics(pass, policies, ofGroup, retries);
         retries.forEach(
                 (topic, position) -> byTopic.putIfAbsent(topic, new Cutoff(position, ofGroup)));
-        return new Cutoffs(Cutoff.before(ofGroup), byTopic, promised(pass, policies));
+        if (pass.limits.byDefaultAge() > view.storeStatus().trimmedPosition()) {
+            addDefaultAge(pass, policies, ofGroup, byTopic);
+        }
+        return new Cutoffs(
+                new Cutoff(ofGroup, pass.byDefaultAge), byTopic, promised(pass, policies));
+    }
+
+    /**
+     * Gives every topic a cutoff of its own, because the planner trims the log past all other
+     * topics without asking their readers.
+     */
+    private void addDefaultAge(
+            Pass pass, PolicySettings policies, long ofGroup, Map<Integer, Cutoff> byTopic) {
+        Set<String> readOrNot = neverConsumed.get();
+        state.topicsWithUndeletable()
+                .forEach(topic -> {
+                    Cutoff byLimits = byTopic.getOrDefault(topic.number(), Cutoff.before(ofGroup));
+                    long position = pass.byDefaultAge(topic, policies.retentionOf(topic.name()));
+                    Cutoff byDefault =
+                            readOrNot.contains(topic.name())
+                                    ? Cutoff.before(position)
+                                    : new Cutoff(NO_TRIM, position);
+                    byTopic.put(topic.number(), byLimits.max(byDefault));
+                });
     }
 
     /**
@@ -183,8 +215,9 @@ final class PolicyCutoffs {
     private final class Pass {
         final long groupByAge;
         final long groupBySize;
+        final long byDefaultAge;
         final RetryTopics retryTopics = new RetryTopics(view);
-        private final RetentionLimits limits;
+        final RetentionLimits limits;
         private final Map<Long, Long> positionsByAge = new HashMap<>();
         private final Map<Integer, List<Deletion>> deletionsByTopic = new HashMap<>();
 
@@ -192,6 +225,7 @@ final class PolicyCutoffs {
             this.limits = limits;
             groupByAge = Math.min(limits.byAge(), groupPositionMax);
             groupBySize = Math.min(limits.bySize(), groupPositionMax);
+            byDefaultAge = Math.min(limits.byDefaultAge(), groupPositionMax);
             for (Deletion deletion : deletions) {
                 deletion.topicNumbers()
                         .forEach(topic ->
@@ -209,11 +243,24 @@ final class PolicyCutoffs {
                 consumed = Math.max(consumed, readOrNot);
                 readOrNot = NO_TRIM;
             }
-            // A reader that can be undeleted has consumed nothing since its deletion.
-            for (Deletion deletion : deletions) {
-                consumed = Math.min(consumed, Math.min(deletion.heldPosition(), deletion.id()));
+            return new Cutoff(readOrNot, Math.min(consumed, firstHeld(topic)));
+        }
+
+        long byDefaultAge(TopicSettings topic, TopicRetention retention) {
+            if (!retention.followsGroupAge()) {
+                return NO_TRIM;
             }
-            return new Cutoff(readOrNot, consumed);
+            long byPolicy = retention.ageMs() == 0 ? byDefaultAge : olderThan(retention.ageMs());
+            return Math.min(Math.min(byDefaultAge, byPolicy), firstHeld(topic));
+        }
+
+        /** A reader that can be undeleted has consumed nothing since its deletion. */
+        private long firstHeld(TopicSettings topic) {
+            long position = Long.MAX_VALUE;
+            for (Deletion deletion : deletionsByTopic.getOrDefault(topic.number(), List.of())) {
+                position = Math.min(position, Math.min(deletion.heldPosition(), deletion.id()));
+            }
+            return position;
         }
 
         /** Returns how far a topic that has no messages here would lose unread ones. */

@@ -125,16 +125,11 @@ final class RemovalCounter {
             }
             Cutoff rule = causes.byRules().of(topic.number());
             long firstUnread = readers.isEmpty() ? end : Collections.min(readers.values());
-            String policy = causes.policies().apply(topic.name());
-            take(
-                    Math.min(offsetFrom(index, rule.consumed()), firstUnread),
-                    RemovalCause.POLICY,
-                    policy,
-                    removals);
+            takeByRule(rule.consumed(), firstUnread, causes, removals);
             if (rule.readOrNot() == causes.byRules().ofGroup().readOrNot()) {
                 take(offsetFrom(index, rule.readOrNot()), causes.ofGroup(), "", removals);
             } else {
-                take(offsetFrom(index, rule.readOrNot()), RemovalCause.POLICY, policy, removals);
+                takeByRule(rule.readOrNot(), end, causes, removals);
             }
             take(
                     Math.min(offsetFrom(index, causes.forced().consumed()), firstUnread),
@@ -142,6 +137,19 @@ final class RemovalCounter {
                     "",
                     removals);
             take(end, causes.ofForced(), causes.user(), removals);
+        }
+
+        /** Assigns the messages before a position to the default age or to the topic's policy. */
+        private void takeByRule(long position, long offsetMax, Causes causes, Removals removals) {
+            long byDefaultAge = causes.byRules().ofGroup().consumed();
+            String policy = causes.policies().apply(topic.name());
+            long to = Math.min(offsetFrom(index, position), offsetMax);
+            if (causes.hasDefaultAge().test(topic.name())
+                    && (position == byDefaultAge || policy.isEmpty())) {
+                take(to, RemovalCause.AGE, "", removals);
+            } else {
+                take(to, RemovalCause.POLICY, policy, removals);
+            }
         }
 
         private void take(long offsetMax, RemovalCause cause, String origin, Removals removals) {

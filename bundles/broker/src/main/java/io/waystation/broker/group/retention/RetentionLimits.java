@@ -70,6 +70,16 @@ record RetentionLimits(
         return olderThan(rules.ageMsMax());
     }
 
+    /** Returns the position before which the default age deletes consumed messages. */
+    long byDefaultAge() {
+        return olderThan(rules.defaultAgeMs());
+    }
+
+    /** Returns the furthest position that any of the group's age and size limits reaches. */
+    long expired() {
+        return Math.max(Math.max(byAge(), byDefaultAge()), bySize());
+    }
+
     long bySize() {
         return beyond(rules.bytesMax());
     }

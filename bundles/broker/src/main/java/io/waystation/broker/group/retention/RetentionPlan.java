@@ -5,6 +5,7 @@ import io.waystation.broker.group.retention.Cutoffs.Cutoff;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
@@ -39,6 +40,7 @@ record RetentionPlan(
      * @param byRules what the group's limits and the topic policies delete
      * @param ofGroup the group's limit that reaches furthest
      * @param policies returns the pattern of the policy that decides a topic's retention
+     * @param hasDefaultAge selects the topics to which the default age applies
      * @param forced what the disk or an operator deletes besides
      * @param ofForced the cause of the unread messages among those
      * @param user the operator; empty if there is none
@@ -47,6 +49,7 @@ record RetentionPlan(
             Cutoffs byRules,
             RemovalCause ofGroup,
             UnaryOperator<String> policies,
+            Predicate<String> hasDefaultAge,
             Cutoff forced,
             RemovalCause ofForced,
             String user) {
@@ -55,6 +58,7 @@ record RetentionPlan(
                     Cutoffs.before(RetentionLimits.NO_TRIM),
                     RemovalCause.OPERATOR,
                     _ -> "",
+                    _ -> false,
                     Cutoff.NONE,
                     RemovalCause.OPERATOR,
                     user);

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.function.Function;
 import java.util.function.LongFunction;
+import java.util.function.Predicate;
 
 /**
  * Decides how messages are deleted. A trim is preferred, because it copies nothing. Beyond the
@@ -59,9 +60,9 @@ final class RetentionPlanner {
      * @param forSpace what the disk needs; of a topic with a promised age, only its unread part
      */
     RetentionPlan enforce(RetentionLimits limits, long groupPositionMax, Cutoff forSpace) {
-        long byAge = limits.byAge();
-        long bySize = limits.bySize();
-        long expired = Math.min(Math.max(byAge, bySize), groupPositionMax);
+        RemovalCause ofGroup =
+                limits.byAge() >= limits.bySize() ? RemovalCause.AGE : RemovalCause.SIZE;
+        long expired = Math.min(limits.expired(), groupPositionMax);
         Cutoff forced =
                 new Cutoff(
                         Math.min(forSpace.readOrNot(), groupPositionMax),
@@ -69,6 +70,10 @@ final class RetentionPlanner {
                                 ? forSpace.consumed()
                                 : scanners.unread().consumedPrefix(forSpace.consumed()));
         PolicySettings policies = settings.policies();
+        Predicate<String> hasDefaultAge =
+                topic ->
+                        limits.rules().defaultAgeMs() > 0
+                                && policies.retentionOf(topic).followsGroupAge();
         return plan(
                 expired,
                 forced,
@@ -76,8 +81,9 @@ final class RetentionPlanner {
                 held ->
                         new Causes(
                                 scanners.cutoffs().of(limits, policies, Math.min(expired, held)),
-                                byAge >= bySize ? RemovalCause.AGE : RemovalCause.SIZE,
+                                ofGroup,
                                 policies::decidingPattern,
+                                hasDefaultAge,
                                 forced,
                                 RemovalCause.DISK,
                                 ""));
@@ -85,7 +91,7 @@ final class RetentionPlanner {
 
     /** Returns how far the holds let the group's age and size limits delete now. */
     long expiredPosition(RetentionLimits limits) {
-        return limit(Step.EXPIRE, Math.max(limits.byAge(), limits.bySize()), false).position();
+        return limit(Step.EXPIRE, limits.expired(), false).position();
     }
 
     /** Plans the deletion of all messages before a position, at a user's request. */
@@ -125,6 +131,10 @@ final class RetentionPlanner {
         }
 
         long start = Math.max(trimmed, trimPosition);
+        if (forced.end() == NO_TRIM && cuts.lastPosition < trimPosition) {
+            // The trim deletes all of them, so no queue needs a first offset.
+            cuts = new Cuts();
+        }
         if (held.position() > start) {
             cuts = scanners.queues().cutOthers(cutoffs, cuts);
         }

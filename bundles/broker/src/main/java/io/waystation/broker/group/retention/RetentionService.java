@@ -30,6 +30,7 @@ import io.waystation.spi.store.ReclaimStatus;
 import org.jspecify.annotations.Nullable;
 
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -76,6 +77,7 @@ public final class RetentionService implements GroupFeature {
      *
      * @param reclaims returns whether both sites can read a {@code RECLAIM} entry
      * @param quotaUse supplies the function that returns what counts against a topic's quota
+     * @param broadcastTopics supplies the topics to which only broadcasting consumers are connected
      */
     public record Parts(
             GroupState state,
@@ -87,6 +89,7 @@ public final class RetentionService implements GroupFeature {
             DiskGuard disk,
             BooleanSupplier reclaims,
             Supplier<Function<TopicSettings, Long>> quotaUse,
+            Supplier<Set<String>> broadcastTopics,
             RetentionListener listener) {}
 
     public RetentionService(
@@ -385,7 +388,7 @@ public final class RetentionService implements GroupFeature {
     }
 
     private boolean hasAgeLimit() {
-        return settings.retention().ageMsMax() > 0 || settings.policies().hasOwnAges();
+        return settings.retention().consumedAgeMs() > 0 || settings.policies().hasOwnAges();
     }
 
     private boolean hasMessages() {

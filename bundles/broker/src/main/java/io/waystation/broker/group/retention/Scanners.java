@@ -7,7 +7,10 @@ record Scanners(
     static Scanners of(RetentionService.Parts parts, TrimHolds holds) {
         UnreadScanner unread = new UnreadScanner(parts.state(), parts.store(), holds::isTracked);
         return new Scanners(
-                new PolicyCutoffs(parts.state(), parts.view()),
+                new PolicyCutoffs(
+                        parts.state(),
+                        parts.view(),
+                        () -> unread.neverConsumed(parts.broadcastTopics().get())),
                 new QueueCutter(parts.state(), parts.store(), holds, unread),
                 unread,
                 new RemovalCounter(parts.state(), parts.store(), unread));

@@ -50,7 +50,8 @@ final class UnconfirmedLimits {
         boolean isQuiet = awaitsNodes && clock.monotonicNs() - quietUntilNs < 0;
         if (hold != null
                 && !isQuiet
-                && limits.readOrNot() > Math.max(allowed, store.trimmedPosition())) {
+                && Math.max(limits.readOrNot(), limits.byDefaultAge())
+                        > Math.max(allowed, store.trimmedPosition())) {
             alarms.held(preview(limits), awaitsNodes);
         } else if (isPolicyHeld(limits)) {
             alarms.held(preview(limits), false);

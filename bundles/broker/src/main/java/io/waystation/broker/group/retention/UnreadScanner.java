@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -104,11 +105,8 @@ final class UnreadScanner {
             // The trace topic needs no consumer group, because its records are only queried by key.
             boolean needsNoGroup =
                     topic.name().equals(Names.TRACE_TOPIC) || isTrackedByHold.test(topic.name());
-            Set<String> groups = state.readers().ofTopic(topic.name());
-            groups.addAll(state.consumerGroupsByTopic().getOrDefault(topic.number(), Set.of()));
-            if ((groups.isEmpty() && !needsNoGroup)
-                    || StateLimits.isAtOffsetLimit(state)
-                    || !state.readers().awaitedBy(topic).isEmpty()) {
+            Set<String> groups = knownReaders(topic);
+            if ((groups.isEmpty() && !needsNoGroup) || mayHaveUnknownReader(topic)) {
                 groups.add(NO_GROUP);
             }
             offsets += (long) groups.size() * topic.queues();
@@ -158,6 +156,36 @@ final class UnreadScanner {
                 .flatMap(topic -> IntStream.of(queues.ids(topic)).mapToObj(topic::queue))
                 .map(store::queue)
                 .anyMatch(index -> index.minOffset() < index.nextOffset());
+    }
+
+    /**
+     * Returns the topics whose messages are used without being consumed: the trace topic, and those
+     * with broadcasting consumers that are known to have no reader.
+     */
+    Set<String> neverConsumed(Set<String> broadcastTopics) {
+        Set<String> names = new HashSet<>(Set.of(Names.TRACE_TOPIC));
+        for (String name : broadcastTopics) {
+            TopicSettings topic = state.topic(name);
+            if (topic != null
+                    && !Names.isRetry(name)
+                    && !Names.isDeadLetter(name)
+                    && !name.equals(Names.DISCARDED_HALF_TOPIC)
+                    && knownReaders(topic).isEmpty()
+                    && !mayHaveUnknownReader(topic)) {
+                names.add(name);
+            }
+        }
+        return names;
+    }
+
+    private Set<String> knownReaders(TopicSettings topic) {
+        Set<String> groups = state.readers().ofTopic(topic.name());
+        groups.addAll(state.consumerGroupsByTopic().getOrDefault(topic.number(), Set.of()));
+        return groups;
+    }
+
+    private boolean mayHaveUnknownReader(TopicSettings topic) {
+        return StateLimits.isAtOffsetLimit(state) || !state.readers().awaitedBy(topic).isEmpty();
     }
 
     Readers readers() {

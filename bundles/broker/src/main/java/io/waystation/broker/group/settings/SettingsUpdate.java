@@ -3,6 +3,7 @@ package io.waystation.broker.group.settings;
 import io.waystation.broker.group.config.GroupSetup.Retention;
 import io.waystation.spi.replication.GroupOptions;
 import io.waystation.spi.settings.data.DataSetting;
+import io.waystation.spi.settings.data.DefaultAge;
 import io.waystation.spi.settings.data.TopicPolicy;
 
 import java.util.Map;
@@ -10,7 +11,7 @@ import java.util.TreeMap;
 
 /** Derives a group's next settings from its current ones. Not thread-safe. */
 final class SettingsUpdate {
-    private static final String HOURS = "broker.retention.hours";
+    private static final String HOURS = DefaultAge.KEY;
     private static final String BYTES = "broker.retention.bytes";
     private static final String DISK_PERCENT = "broker.retention.diskPercent";
 
@@ -82,8 +83,10 @@ final class SettingsUpdate {
             return before;
         }
         StoredSettings next = new StoredSettings(values);
-        Retention limits = next.rules().retention();
-        Retention previous = unlessRequested(before.rules().retention(), limits);
+        Retention chosen = next.rules().retention();
+        Retention limits = comparable(chosen, chosen);
+        Retention previous =
+                unlessRequested(comparable(before.rules().retention(), chosen), limits);
         Retention held =
                 before.heldPosition() > startPosition
                         ? previous.looser(unlessRequested(before.heldLimits(), limits))
@@ -93,6 +96,16 @@ final class SettingsUpdate {
         }
         return new StoredSettings(
                 values, held, previous.equals(limits) ? before.heldPosition() : endPosition);
+    }
+
+    /**
+     * Returns limits with the age that compares to the next one. A return to the default age is a
+     * reduction for the topics that only broadcasting consumers read, and any age that replaces it
+     * is a reduction for all others.
+     */
+    private static Retention comparable(Retention limits, Retention next) {
+        long ageMs = next.defaultAgeMs() > 0 ? limits.consumedAgeMs() : limits.ageMsMax();
+        return new Retention(ageMs, limits.bytesMax(), limits.diskPercentMax());
     }
 
     /**

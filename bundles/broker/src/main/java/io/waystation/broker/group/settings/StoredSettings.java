@@ -4,6 +4,7 @@ import io.waystation.broker.group.config.DataRules;
 import io.waystation.broker.group.config.GroupSetup.Retention;
 import io.waystation.broker.group.format.EntryCodec;
 import io.waystation.spi.settings.data.DataSetting;
+import io.waystation.spi.settings.data.DefaultAge;
 
 import java.nio.ByteBuffer;
 import java.util.Map;
@@ -15,7 +16,8 @@ import java.util.TreeMap;
  *
  * <p>Layout: int64 {@code heldPosition}; the held limits as int64 age in milliseconds, int64 bytes
  * and int8 disk percentage; then for each setting, in key order, its key, value, int64 version,
- * origin and int8 requested. Texts are those of {@link EntryCodec}.
+ * origin and int8 requested. Texts are those of {@link EntryCodec}. {@link DefaultAge} describes
+ * how an age limit that is not set is recorded.
  *
  * @param values the settings, group options and topic policies, by key
  * @param heldLimits the limits from before a reduction that no operator has requested
@@ -44,17 +46,20 @@ record StoredSettings(Map<String, DataSetting> values, Retention heldLimits, lon
         Retention limits = new Retention(in.getLong(), in.getLong(), in.get());
         Map<String, DataSetting> values = new TreeMap<>();
         while (in.hasRemaining()) {
-            values.put(
-                    EntryCodec.text(in),
+            String key = EntryCodec.text(in);
+            DataSetting recorded =
                     new DataSetting(
-                            EntryCodec.text(in), in.getLong(), EntryCodec.text(in), in.get() != 0));
+                            EntryCodec.text(in), in.getLong(), EntryCodec.text(in), in.get() != 0);
+            values.put(key, DefaultAge.fromRecorded(key, recorded));
         }
         return new StoredSettings(values, limits, position);
     }
 
     byte[] encode() {
+        Map<String, DataSetting> recorded = new TreeMap<>(values);
+        recorded.replaceAll(DefaultAge::toRecorded);
         int length =
-                values.entrySet().stream()
+                recorded.entrySet().stream()
                         .mapToInt(each -> length(each.getKey(), each.getValue()))
                         .sum();
         ByteBuffer out = ByteBuffer.allocate(3 * Long.BYTES + 1 + length);
@@ -62,14 +67,13 @@ record StoredSettings(Map<String, DataSetting> values, Retention heldLimits, lon
                 .putLong(heldLimits.ageMsMax())
                 .putLong(heldLimits.bytesMax())
                 .put((byte) heldLimits.diskPercentMax());
-        new TreeMap<>(values)
-                .forEach((key, setting) -> {
-                    EntryCodec.putText(out, key);
-                    EntryCodec.putText(out, setting.value());
-                    out.putLong(setting.version());
-                    EntryCodec.putText(out, setting.origin());
-                    out.put((byte) (setting.requested() ? 1 : 0));
-                });
+        recorded.forEach((key, setting) -> {
+            EntryCodec.putText(out, key);
+            EntryCodec.putText(out, setting.value());
+            out.putLong(setting.version());
+            EntryCodec.putText(out, setting.origin());
+            out.put((byte) (setting.requested() ? 1 : 0));
+        });
         return out.array();
     }
 

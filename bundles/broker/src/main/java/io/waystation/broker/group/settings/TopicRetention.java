@@ -70,6 +70,9 @@ public record TopicRetention(
                 + (followsGroupSize && group.bytesMax() > 0
                         ? " groupSize=" + format("bytes", group.bytesMax())
                         : "")
+                + (followsGroupAge && group.defaultAgeMs() > 0
+                        ? " consumedAge=" + format("ms", Math.max(ageMs, group.defaultAgeMs()))
+                        : "")
                 + (consumedAgeMs == UNLIMITED
                         ? ""
                         : " untilConsumed=" + format("ms", consumedAgeMs))

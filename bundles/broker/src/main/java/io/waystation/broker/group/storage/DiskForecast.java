@@ -6,7 +6,10 @@ import io.waystation.spi.status.StorageStatus;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 
-/** Extrapolates the net growth of a disk's use over the last 15 minutes. Not thread-safe. */
+/**
+ * Extrapolates the net growth of a disk's use, or of a part of it, over the last 15 minutes. Not
+ * thread-safe.
+ */
 final class DiskForecast {
     private static final long STEP_NS = TimeUnit.SECONDS.toNanos(10);
     private static final long OBSERVED_NS_MIN = TimeUnit.MINUTES.toNanos(1);
@@ -19,9 +22,15 @@ final class DiskForecast {
     void observe(long nowNs, DiskUsage usage) {
         if (usage.equals(DiskUsage.UNLIMITED)) {
             samples.clear();
-        } else if (samples.isEmpty() || nowNs - samples.getLast().timeNs >= STEP_NS) {
+        } else {
+            observe(nowNs, usage.total() - usage.usable());
+        }
+    }
+
+    void observe(long nowNs, long usedBytes) {
+        if (samples.isEmpty() || nowNs - samples.getLast().timeNs >= STEP_NS) {
             samples.removeIf(sample -> nowNs - sample.timeNs > WINDOW_NS);
-            samples.add(new Sample(nowNs, usage.total() - usage.usable()));
+            samples.add(new Sample(nowNs, usedBytes));
         }
     }
 

@@ -22,7 +22,7 @@ final class LargeHolders {
     /** The largest holder must leave this fraction of all held bytes free, beyond the reserve. */
     private static final int MARGIN_DIVISOR = 16;
 
-    private static final int NAMED_MAX = 5;
+    static final int NAMED_MAX = 5;
 
     /** Ordered by descending held bytes. */
     private final List<Holding> holders;
@@ -32,13 +32,22 @@ final class LargeHolders {
     LargeHolders(List<Holding> holdings, long diskBytes) {
         holders =
                 holdings.stream()
-                        .filter(each -> each.heldBytes() > diskBytes / DISK_SHARE_DIVISOR)
+                        .filter(each -> isLarge(each.heldBytes(), diskBytes))
                         .sorted(Comparator.comparingLong(Holding::heldBytes).reversed())
                         .toList();
         // JMS destinations can share their messages, so the sum can exceed the disk.
         marginBytes =
-                Math.min(diskBytes, holdings.stream().mapToLong(Holding::heldBytes).sum())
-                        / MARGIN_DIVISOR;
+                marginBytes(
+                        Math.min(diskBytes, holdings.stream().mapToLong(Holding::heldBytes).sum()));
+    }
+
+    static boolean isLarge(long heldBytes, long diskBytes) {
+        return heldBytes > diskBytes / DISK_SHARE_DIVISOR;
+    }
+
+    /** Returns the free space at which the largest holder is refused, given all held bytes. */
+    static long marginBytes(long heldBytes) {
+        return heldBytes / MARGIN_DIVISOR;
     }
 
     /** Returns why a holder is refused with this much free space, or null if it is not. */

@@ -30,12 +30,14 @@ import java.util.stream.Stream;
  * Confined to the group's executor, unless a method says otherwise.
  */
 public final class StorageGuard implements GroupFeature {
-    private static final String DISK_HOLDERS = "DISK_HOLDERS";
-
     /** The disk use above which the holders are watched. It precedes their earliest refusal. */
     private static final int PRESSURE_PERCENT = 80;
 
     private static final int TICKS_PER_QUOTA_CHECK = 10;
+
+    /** The interval at which backlogs are measured while none is reported. */
+    private static final int TICKS_PER_BACKLOG_CHECK = 60;
+
     private static final Comparator<Holding> BY_URGENCY =
             Comparator.comparing(Holding::isRefused)
                     .thenComparing(Holding::isNearQuota)
@@ -52,6 +54,7 @@ public final class StorageGuard implements GroupFeature {
             () -> Optional.of(Stream.empty());
     private boolean lacksJms;
     private LargeHolders refusable = LargeHolders.NONE;
+    private HolderAlarms holderAlarms;
     private boolean isMaster;
     private int ticks;
 
@@ -72,6 +75,7 @@ public final class StorageGuard implements GroupFeature {
         this.clock = clock;
         this.quotas = new TopicQuotas(group, parts.meter, parts.rules);
         this.survey = new Survey(this::holdings, executor, clock);
+        holderAlarms = new HolderAlarms(parts.meter::hasSeveralReaders);
     }
 
     /**
@@ -194,6 +198,7 @@ public final class StorageGuard implements GroupFeature {
     public void start() {
         isMaster = true;
         ticks = 0;
+        holderAlarms = new HolderAlarms(parts.meter::hasSeveralReaders);
         quotas.expire();
     }
 
@@ -207,13 +212,25 @@ public final class StorageGuard implements GroupFeature {
     public void tick() {
         forecast.observe(clock.monotonicNs(), parts.disk.usage());
         quotas.expire();
-        if (isMaster && (ticks++ % TICKS_PER_QUOTA_CHECK == 0 || isUnderPressure())) {
-            if (isUnderPressure() || quotas.exist()) {
+        if (!isMaster) {
+            return;
+        }
+        int tick = ticks++;
+        if (tick % TICKS_PER_QUOTA_CHECK == 0 || isUnderPressure()) {
+            if (isUnderPressure()
+                    || quotas.exist()
+                    || holderAlarms.reportsBacklog()
+                    || (tick % TICKS_PER_BACKLOG_CHECK == 0 && mayHaveLargeBacklog())) {
                 survey.request(this::judge);
             } else {
                 judge(List.of());
             }
         }
+    }
+
+    /** Becomes true well before a backlog is reported, so that its growth is known by then. */
+    private boolean mayHaveLargeBacklog() {
+        return parts.meter.logBytes() > parts.disk.roomBytes() / HolderAlarms.CLEARING_DIVISOR;
     }
 
     private boolean isUnderPressure() {
@@ -228,20 +245,13 @@ public final class StorageGuard implements GroupFeature {
         LargeHolders holders =
                 isUnderPressure() ? new LargeHolders(holdings, usage.total()) : LargeHolders.NONE;
         // An operator who lets the disk limit delete unread messages prefers that to refusals.
-        refusable =
-                parts.rules.get().retention().deletesUnreadForSpace() ? LargeHolders.NONE : holders;
+        boolean refuses = !parts.rules.get().retention().deletesUnreadForSpace();
+        refusable = refuses ? holders : LargeHolders.NONE;
         TopicQuotas.updateAlarms(holdings, parts.alarms);
-        String largest = holders.describe();
-        if (largest.isEmpty()) {
-            parts.alarms.clear(DISK_HOLDERS, "");
-        } else {
-            parts.alarms.raise(
-                    new ReplicaAlarm(
-                            DISK_HOLDERS,
-                            "",
-                            usage.percent(),
-                            "The disk is filling up: " + largest + ". " + holders.remedy()));
-        }
+        HolderAlarms.Disk disk =
+                new HolderAlarms.Disk(usage, parts.disk.roomBytes(), isUnderPressure(), refuses);
+        parts.alarms.replace(
+                HolderAlarms.KIND, holderAlarms.update(holdings, disk, clock.monotonicNs()));
         parts.alarms.replace(
                 DiskGuard.DISK_FULL,
                 refusable

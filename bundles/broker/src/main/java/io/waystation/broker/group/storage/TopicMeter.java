@@ -42,6 +42,12 @@ public final class TopicMeter {
     /** The holder of scheduled and half messages. */
     static final String PENDING = "pending";
 
+    /** The prefix of a holder that is a consumer group. */
+    static final String GROUP = "group:";
+
+    /** The holder of messages that have no known reader. */
+    static final String NO_CONSUMER = "no-consumer";
+
     /** The kind of the holding for the messages that a topic keeps beyond its limits. */
     private static final String UNDELETE_HOLD = Holding.DELETED + "hold";
 
@@ -101,6 +107,22 @@ public final class TopicMeter {
                 origins.attribute(topic ->
                         holding(topic, groups.getOrDefault(topic.number(), Set.of()), 0)
                                 .heldBytes());
+    }
+
+    /** Returns the size of the log, which no holding exceeds. */
+    long logBytes() {
+        return store.appliedPosition() - store.trimmedPosition();
+    }
+
+    /** Returns whether a topic would still have a reader without one of its consumer groups. */
+    boolean hasSeveralReaders(String name) {
+        TopicSettings topic = state.topic(name);
+        return topic != null
+                && (retention.get().holds().isTracked(name)
+                        || state.consumerGroupsByTopic()
+                                        .getOrDefault(topic.number(), Set.of())
+                                        .size()
+                                > 1);
     }
 
     /** Returns a stream that measures each topic when it is reached. */
@@ -263,14 +285,14 @@ public final class TopicMeter {
     private Map<String, Long> readers(TopicSettings topic, int id, Set<String> groups) {
         TrimHolds holds = retention.get().holds();
         Map<String, Long> offsets = new HashMap<>();
-        groups.forEach(group -> offsets.put("group:" + group, queues.unreadFrom(group, topic, id)));
+        groups.forEach(group -> offsets.put(GROUP + group, queues.unreadFrom(group, topic, id)));
         if (!state.readers().awaitedBy(topic).isEmpty()) {
-            offsets.put("no-consumer", 0L);
+            offsets.put(NO_CONSUMER, 0L);
         }
         if (holds.isTracked(topic.name())) {
             offsets.put("link", holds.firstNeededOffset(topic.name(), topic.queue(id)));
         } else if (groups.isEmpty() && !topic.name().equals(Names.TRACE_TOPIC)) {
-            offsets.put("no-consumer", 0L);
+            offsets.put(NO_CONSUMER, 0L);
         }
         return offsets;
     }

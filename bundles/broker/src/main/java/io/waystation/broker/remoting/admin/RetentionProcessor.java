@@ -10,6 +10,7 @@ import io.waystation.broker.group.retention.RetentionStatus;
 import io.waystation.broker.group.state.GroupView;
 import io.waystation.broker.remoting.Refusals;
 import io.waystation.broker.remoting.session.Sessions;
+import io.waystation.spi.replication.GroupOptions;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.ResponseCode;
 import io.waystation.wire.WaystationRequestCode;
@@ -19,6 +20,7 @@ import io.waystation.wire.net.RemotingChannel;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 
 /** Handles {@link WaystationRequestCode#CONTROL_RETENTION}. Thread-safe. */
 public final class RetentionProcessor {
@@ -112,6 +114,10 @@ public final class RetentionProcessor {
             table.put("confirmUnread", Long.toString(status.onConfirm().messages()));
             table.put("confirmBacklogs", status.onConfirm().describe());
             table.putAll(status.limits().asMap());
+            table.replace(GroupOptions.RETENTION_HOURS, "", "0");
+            table.put(
+                    "consumedHours",
+                    Long.toString(TimeUnit.MILLISECONDS.toHours(status.limits().consumedAgeMs())));
             table.put("diskPercentMax", Integer.toString(status.limits().diskPercentMax()));
             table.put("reclaimPendingBytes", Long.toString(status.reclaim().pendingBytes()));
             table.put("reclaimedBytes", Long.toString(status.reclaim().freedBytes()));

@@ -228,7 +228,7 @@ public final class RuntimeProcessor {
         line(text, "autoCreateTopicEnable", context.rules().topics().createsTopics());
         line(text, "autoCreateSubscriptionGroup", context.rules().topics().createsGroups());
         line(text, "defaultTopicQueueNums", context.rules().topics().queues());
-        line(text, "fileReservedTime", context.rules().retention().ageMsMax() / MS_PER_HOUR);
+        line(text, "fileReservedTime", context.rules().retention().consumedAgeMs() / MS_PER_HOUR);
         line(text, "diskMaxUsedSpaceRatio", context.rules().retention().diskPercent());
         line(text, "maxMessageSize", context.rules().topics().bodyBytesMax());
         line(text, "traceTopicEnable", true);

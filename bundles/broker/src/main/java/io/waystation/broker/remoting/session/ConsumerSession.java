@@ -206,6 +206,10 @@ public final class ConsumerSession {
         return members.isEmpty();
     }
 
+    Set<String> topics() {
+        return subscriptions.keySet();
+    }
+
     public @Nullable Subscription subscription(String topic) {
         return subscriptions.get(topic);
     }

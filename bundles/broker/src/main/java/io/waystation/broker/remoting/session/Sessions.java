@@ -424,6 +424,19 @@ public final class Sessions {
                 .toList();
     }
 
+    /** Returns the topics that have subscribers, all of which broadcast. */
+    public Set<String> broadcastTopics() {
+        Map<String, Boolean> onlyBroadcast = new HashMap<>();
+        for (ConsumerSession session : consumers.values()) {
+            boolean isBroadcasting = session.isBroadcasting();
+            session.topics()
+                    .forEach(topic ->
+                            onlyBroadcast.merge(topic, isBroadcasting, Boolean::logicalAnd));
+        }
+        onlyBroadcast.values().removeIf(isOnlyBroadcast -> !isOnlyBroadcast);
+        return onlyBroadcast.keySet();
+    }
+
     /** Logs the result of creating a consumer group. The next heartbeat retries a failure. */
     private record GroupCreation(String group) implements Completion {
         @Override

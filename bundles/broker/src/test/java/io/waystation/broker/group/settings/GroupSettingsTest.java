@@ -41,17 +41,21 @@ final class GroupSettingsTest {
     /** What one node proposes. */
     private static final class Proposals implements DataSettings {
         final Map<String, DataSetting> changes = new HashMap<>();
-        final String hours;
+        final DataSetting hours;
         boolean isComplete = true;
         boolean hasController;
 
         Proposals(String hours) {
+            this(setting(hours, 0, false));
+        }
+
+        Proposals(DataSetting hours) {
             this.hours = hours;
         }
 
         @Override
         public Seed seed(GroupName group, List<NodeId> members, boolean isNew) {
-            return new Seed(Map.of(HOURS, setting(hours, 0, false)), isComplete);
+            return new Seed(Map.of(HOURS, hours), isComplete);
         }
 
         @Override
@@ -69,7 +73,7 @@ final class GroupSettingsTest {
 
         @Override
         public String valueInForce(String key) {
-            return hours;
+            return hours.value();
         }
     }
 
@@ -258,6 +262,73 @@ final class GroupSettingsTest {
         Files.delete(pending);
         group.advanceMs(1_000);
         assertEquals("900", group.engine.settings().report().stored().get(option).value());
+    }
+
+    @Test
+    void theRecordedDefaultsOfEarlierReleasesDeleteNothingUnread() {
+        node = new Proposals(new DataSetting("72", 0, "default", false));
+        node.changes.put("policy.%DLQ%*", new DataSetting("age=14d", 0, "default", true));
+        startWithAMessage(FeatureLevel.V4);
+        group.send("%DLQ%g", 0, "dead");
+        group.advanceMs(1_000);
+        failOverToANodeWith("1");
+
+        group.environment.advanceMs(1_000 * HOUR_MS);
+        assertEquals(List.of("old"), bodiesAfter(20_000));
+        assertEquals(List.of("dead"), group.bodies("%DLQ%g", 0));
+        assertEquals("", group.engine.settings().report().stored().get(HOURS).value());
+    }
+
+    @Test
+    void anAgeThatEqualsTheDefaultStillDeletesUnreadMessages() {
+        node = new Proposals("72");
+        startWithAMessage(FeatureLevel.V4);
+        failOverToANodeWith("");
+
+        group.environment.advanceMs(73 * HOUR_MS);
+        assertEquals(List.of(), bodiesAfter(20_000));
+    }
+
+    @Test
+    void anUnrequestedAgeSparesWhatTheDefaultHasKept() {
+        node = new Proposals("");
+        startWithAMessage(FeatureLevel.V4);
+        change(HOURS, setting("100", 1, false));
+
+        group.environment.advanceMs(1_000 * HOUR_MS);
+        assertEquals(List.of("old"), bodiesAfter(20_000));
+        assertTrue(isHeld());
+    }
+
+    @Test
+    void anUnrequestedReturnToTheDefaultSparesABroadcastTopic() {
+        node = new Proposals("720");
+        startWithAMessage(FeatureLevel.V4);
+        group.broadcastTopics.add("T");
+        change(HOURS, setting("", 1, false));
+        change(BYTES, setting("1000000000", 2, true));
+
+        group.environment.advanceMs(100 * HOUR_MS);
+        assertEquals(List.of("old"), bodiesAfter(20_000));
+        assertTrue(isHeld());
+
+        group.engine.retention().confirm(group.completion("confirm"));
+        assertEquals(List.of(), bodiesAfter(20_000));
+    }
+
+    @Test
+    void anAgeThatIsNotSetIsStoredAsEarlierReleasesReadIt() {
+        assertEquals(
+                HexFormat.of()
+                        .formatHex(
+                                new StoredSettings(
+                                                Map.of(
+                                                        HOURS,
+                                                        new DataSetting("72", 5, "default", true)))
+                                        .encode()),
+                HexFormat.of()
+                        .formatHex(
+                                new StoredSettings(Map.of(HOURS, setting("", 5, true))).encode()));
     }
 
     @Test

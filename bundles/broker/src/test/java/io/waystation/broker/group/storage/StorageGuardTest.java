@@ -154,7 +154,7 @@ final class StorageGuardTest extends StorageFixture {
         leave(1_000);
 
         assertEquals("stored", send("%DLQ%g", draft()));
-        assertEquals(List.of(""), subjects("DISK_HOLDERS"));
+        assertEquals(List.of("topic %DLQ%g"), subjects("DISK_HOLDERS"));
         assertEquals(List.of(), subjects("DISK_FULL"));
     }
 

@@ -222,7 +222,11 @@ public final class GroupCommand extends CommandGroup {
 
         @Override
         public void run(Waystation client) {
-            requireGroup(client.admin().requiringAllGroups(), group);
+            Admin complete = client.admin().requiringAllGroups();
+            // A pull consumer can have offsets without having created its group.
+            if (!complete.groups().containsKey(group) && complete.progress(group).isEmpty()) {
+                requireGroup(complete, group);
+            }
             if (!isDryRun) {
                 admin(client).deleteGroup(group);
             }

@@ -4,6 +4,7 @@ import io.waystation.spi.settings.Owner;
 import io.waystation.spi.settings.Setting;
 import io.waystation.spi.settings.catalog.SettingsCatalog;
 import io.waystation.spi.settings.data.DataSetting;
+import io.waystation.spi.settings.data.DefaultAge;
 
 import java.util.Comparator;
 import java.util.Map;
@@ -37,6 +38,11 @@ public final class DataKeys {
         return new DataSetting(DEFAULTS.getOrDefault(key, ""), 0, "default", false);
     }
 
+    /** Returns a setting among the values that a node has reported for a group. */
+    static DataSetting reported(Map<String, DataSetting> values, String key) {
+        return DefaultAge.fromRecorded(key, values.getOrDefault(key, unset(key)));
+    }
+
     /**
      * Orders the values of a setting. The later one wins, and then the one that keeps more data.
      */
@@ -49,7 +55,12 @@ public final class DataKeys {
 
     private static long rank(String key, String value) {
         return switch (key) {
-            case "broker.retention.hours", "broker.retention.bytes" ->
+            // The default keeps more than the same age does if an operator sets it.
+            case DefaultAge.KEY ->
+                    value.isEmpty()
+                            ? 2 * DefaultAge.HOURS + 1
+                            : value.equals("0") ? Long.MAX_VALUE : 2 * Long.parseLong(value);
+            case "broker.retention.bytes" ->
                     value.equals("0") ? Long.MAX_VALUE : Long.parseLong(value);
             // 0 deletes only consumed messages, so it ranks between 99 and 100.
             case "broker.retention.diskPercent" ->

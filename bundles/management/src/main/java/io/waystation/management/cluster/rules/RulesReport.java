@@ -3,6 +3,7 @@ package io.waystation.management.cluster.rules;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.settings.data.DataSetting;
 import io.waystation.spi.settings.data.DataSettings;
+import io.waystation.spi.settings.data.DefaultAge;
 import io.waystation.spi.site.SiteConfiguration;
 
 import java.util.Map;
@@ -18,7 +19,7 @@ import java.util.stream.Stream;
  * @param pairing the {@link SiteRules#pairing} that the node knew
  * @param file the values with which the node started
  * @param changes its changes that are not yet in the logs of all its groups
- * @param groups the values in force on each of its replicas, by group
+ * @param groups the values in force on each of its replicas, by group; see {@link DefaultAge}
  * @param stored the groups whose values come from their log
  * @param closed the groups whose replica is closed, so that its values are unknown
  */
@@ -52,6 +53,7 @@ public record RulesReport(
             Map<String, DataSetting> values = new TreeMap<>(replica.inForce());
             values.entrySet()
                     .removeIf(each -> each.getValue().equals(DataKeys.unset(each.getKey())));
+            values.replaceAll(DefaultAge::toRecorded);
             groups.put(group.value(), values);
             if (replica.inForce().isEmpty()) {
                 closed.add(group.value());
@@ -72,7 +74,7 @@ public record RulesReport(
                         .forEach(key ->
                                 latest.merge(
                                         key,
-                                        values.getOrDefault(key, DataKeys.unset(key)),
+                                        DataKeys.reported(values, key),
                                         BinaryOperator.maxBy(DataKeys.precedence(key))));
             }
         });

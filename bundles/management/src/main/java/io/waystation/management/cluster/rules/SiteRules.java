@@ -36,7 +36,7 @@ public record SiteRules(String pairing, List<RulesReport> nodes, boolean complet
 
     /** Returns a setting's value in each log that holds the data settings. */
     Stream<DataSetting> stored(String key) {
-        return logs().map(values -> values.getOrDefault(key, DataKeys.unset(key)));
+        return logs().map(values -> DataKeys.reported(values, key));
     }
 
     /** Returns the most recent version of each topic policy in any log, by key. */

@@ -2,6 +2,7 @@ package io.waystation.management.cluster.settings;
 
 import io.waystation.spi.settings.Setting;
 import io.waystation.spi.settings.catalog.SettingsCatalog;
+import io.waystation.spi.settings.data.DefaultAge;
 
 import java.util.Map;
 import java.util.Optional;
@@ -38,6 +39,17 @@ public final class GroupDefaults {
             defaults.put(
                     option, setting.normalize(settings.getOrDefault(key, setting.defaultText())));
         });
+        return defaults;
+    }
+
+    /**
+     * Returns the defaults that a backup has recorded. Releases up to 1.2.0 recorded an age limit
+     * that was not set as its number of hours, so that number must not become a limit on unread
+     * messages.
+     */
+    public static Map<String, String> ofRecorded(Map<String, String> recorded) {
+        Map<String, String> defaults = new TreeMap<>(recorded);
+        defaults.replace("retentionHours", Long.toString(DefaultAge.HOURS), "");
         return defaults;
     }
 

@@ -21,8 +21,9 @@ import java.util.function.UnaryOperator;
  * @param resumeBacklogs the topics and consumer groups of those messages, as English text
  * @param confirmUnread the number of unread messages that confirming the limits would delete
  * @param confirmBacklogs the topics and consumer groups of those messages, as English text
- * @param retentionHours the age limit in force; 0 if there is none. This and the following fields
- *     are -1 if the master is of an earlier release
+ * @param retentionHours the age at which unread messages are deleted; 0 if they stay. This and the
+ *     following fields are -1 if the master is of an earlier release
+ * @param consumedHours the age at which consumed messages are deleted; 0 if they stay
  * @param retentionBytes the size limit in force; 0 if there is none
  * @param diskPercentMax the value of {@code broker.retention.diskPercent} in force
  * @param reclaimPendingBytes the disk space that the master's planned rewrites will free
@@ -42,6 +43,7 @@ public record RetentionReport(
         long confirmUnread,
         String confirmBacklogs,
         long retentionHours,
+        long consumedHours,
         long retentionBytes,
         long diskPercentMax,
         long reclaimPendingBytes,
@@ -65,6 +67,7 @@ public record RetentionReport(
                 Long.parseLong(fields.getOrDefault("confirmUnread", "0")),
                 fields.getOrDefault("confirmBacklogs", ""),
                 optional.applyAsLong("retentionHours"),
+                optional.applyAsLong("consumedHours"),
                 optional.applyAsLong("retentionBytes"),
                 optional.applyAsLong("diskPercentMax"),
                 optional.applyAsLong("reclaimPendingBytes"),

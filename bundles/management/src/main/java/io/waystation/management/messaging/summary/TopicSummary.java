@@ -60,8 +60,8 @@ public record TopicSummary(
     /**
      * A limit that is in force in each of some broker groups.
      *
-     * @param name {@code age}, {@code size}, {@code groupSize}, {@code untilConsumed} or {@code
-     *     quota}
+     * @param name {@code age}, {@code size}, {@code groupSize}, {@code consumedAge}, {@code
+     *     untilConsumed} or {@code quota}
      * @param value a text such as {@code 30d} or {@code unlimited}
      * @param policy the pattern of the policy that sets it; empty for a limit of the broker group
      */
@@ -110,7 +110,8 @@ public record TopicSummary(
 
     private static List<Limit> limits(SortedMap<String, Map<String, String>> tables) {
         Map<Limit, List<String>> groups = new LinkedHashMap<>();
-        for (String name : List.of("age", "size", "groupSize", "untilConsumed", "quota")) {
+        for (String name :
+                List.of("age", "size", "groupSize", "consumedAge", "untilConsumed", "quota")) {
             tables.forEach((group, table) -> {
                 String row = table.get("limit." + name);
                 if (row != null) {

@@ -17,6 +17,7 @@ import io.waystation.management.security.certificate.CertificateMode;
 import io.waystation.management.security.certificate.StoredCertificates;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
+import io.waystation.spi.replication.GroupOptions;
 import io.waystation.spi.store.BackupSettings;
 import io.waystation.spi.text.Text;
 import io.waystation.spi.tls.TlsAdmin;
@@ -329,9 +330,14 @@ final class RestoredSettings {
         options.computeIfPresent("strategy", (_, _) -> group.strategy());
         formerDefaults(group.name())
                 .forEach((option, value) -> {
+                    // No option stands for the default age. Only "no limit" keeps as much.
+                    String kept =
+                            option.equals(GroupOptions.RETENTION_HOURS) && value.isEmpty()
+                                    ? "0"
+                                    : value;
                     if (!defaults.stream().allMatch(each -> value.equals(each.get(option)))
-                            && isValid(option, value)) {
-                        options.putIfAbsent(option, value);
+                            && isValid(option, kept)) {
+                        options.putIfAbsent(option, kept);
                     }
                 });
         String minInSync =
@@ -376,6 +382,7 @@ final class RestoredSettings {
                                 .map(ClusterState.Member::groupDefaults)
                                 .filter(each -> !each.isEmpty())
                                 .findFirst())
+                .map(GroupDefaults::ofRecorded)
                 .orElseGet(() ->
                         saved.nodeSettings().isEmpty()
                                 ? Map.of()

@@ -625,17 +625,17 @@
 - name: DISK_HOLDERS
   severity: warning
   scope: replica
-  condition: the disk is over 80 % full; the text names up to five holders of more than 1 %
+  condition: unread messages take a quarter of the space that is available to them, or other data is held on a disk that is over 80 % full; the alarms name the [largest holders](../tasks/retention.md#abandoned-consumer-groups)
   en:
     title: Backlog is filling the disk
-    message: Unconsumed messages are filling the disk of replica {of}
-    remedy: Consume or purge the largest backlogs, or add space. If a topic policy, dead letters or scheduled messages hold the space, shorten the policy's age or discard them.
+    message: "Messages that must stay are filling the disk of replica {of}. {detail}"
+    remedy: Start the consumers or add space. If nobody needs the messages, delete the consumer group or purge the topic. If a topic policy, dead letters or scheduled messages hold the space, shorten the policy's age or discard them.
   zh:
     title: 堆积的消息即将占满磁盘
-    message: 未消费的消息即将占满副本 {of} 的磁盘
-    remedy: 请消费或清除最大的堆积，或增加空间。如果空间被主题策略、死信或定时消息占用，请缩短策略的保留时间或丢弃这些消息。
-  page: broker-groups/storage
-  manual: tasks/retention.md#alarms
+    message: 必须保留的消息正在占满副本 {of} 的磁盘。{detail}
+    remedy: 请启动消费者或增加空间。如果不再需要这些消息，请删除该消费组或清空该主题。如果空间被主题策略、死信或定时消息占用，请缩短策略的保留时间或丢弃这些消息。
+  button: free-backlog
+  manual: tasks/retention.md#abandoned-consumer-groups
   ownKind: true
 
 - name: FILE_DAMAGED

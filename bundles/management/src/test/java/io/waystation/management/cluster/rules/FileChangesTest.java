@@ -42,7 +42,11 @@ final class FileChangesTest {
                         InstantSource.fixed(Instant.EPOCH));
         DataSetting change = file.pending().get(HOURS);
         file.update(SiteConfiguration.NONE, 0, (_, _) -> true);
-        return change == null ? "" : change.value() + (change.requested() ? " requested" : "");
+        if (change == null) {
+            return "";
+        }
+        return (change.value().isEmpty() ? "not set" : change.value())
+                + (change.requested() ? " requested" : "");
     }
 
     @Test
@@ -62,7 +66,7 @@ final class FileChangesTest {
     void aStandaloneNodeFollowsItsFileUntilItJoins() {
         assertEquals("168", start(STANDALONE, "168"));
         assertEquals("", start(STANDALONE, "168"));
-        assertEquals("72", start(STANDALONE, ""));
+        assertEquals("not set", start(STANDALONE, ""));
         assertEquals("24 requested", start(STANDALONE, "24"));
         file.request(Map.of(HOURS, "1"), "ann");
         assertEquals("", start(CLUSTER, "1"));
@@ -71,13 +75,13 @@ final class FileChangesTest {
     @Test
     void aSavedValueWaitsForTheStartUnlessTheNodeHasIt() {
         assertEquals("", start(CLUSTER, "168"));
-        file.request(Map.of(HOURS, "72"), "ann");
+        file.request(Map.of(HOURS, ""), "ann");
         assertEquals(Map.of(), file.pending());
-        assertEquals("72 requested", start(CLUSTER, ""));
+        assertEquals("not set requested", start(CLUSTER, ""));
 
         file.update(SiteConfiguration.NONE, 500, (_, _) -> false);
-        file.request(Map.of(HOURS, "72"), "ann");
-        assertEquals(Map.of(HOURS, new DataSetting("72", 501, "ann", true)), file.pending());
+        file.request(Map.of(HOURS, ""), "ann");
+        assertEquals(Map.of(HOURS, new DataSetting("", 501, "ann", true)), file.pending());
     }
 
     @Test

@@ -4,8 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import io.waystation.spi.GroupName;
 import io.waystation.spi.settings.catalog.SettingsCatalog;
 import io.waystation.spi.settings.data.DataSetting;
+import io.waystation.spi.settings.data.DataSettings.ReplicaSettings;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,7 +31,9 @@ final class GroupProposalTest {
 
     @ParameterizedTest
     @CsvSource({
-        "broker.retention.hours, 24, , 72",
+        "broker.retention.hours, 24, , ''",
+        "broker.retention.hours, 72, , ''",
+        "broker.retention.hours, 168, , 168",
         "broker.retention.hours, 168, 0, 0",
         "broker.retention.bytes, 10, 9, 10",
         "broker.retention.diskPercent, 99, , 0",
@@ -67,7 +71,23 @@ final class GroupProposalTest {
     }
 
     @Test
-    void onlyANewInstallationKeepsDeadLettersFor14Days() {
+    void reportsCarryAnAgeThatIsNotSetAsEarlierReleasesReadIt() {
+        String key = "broker.retention.hours";
+        Map<String, DataSetting> reset = Map.of(key, new DataSetting("", 5, "ann", true));
+        RulesReport report =
+                RulesReport.of(
+                        new FileChanges.Start("n", Map.of(), 3),
+                        "",
+                        Map.of(),
+                        Map.of(new GroupName("g1"), new ReplicaSettings(reset, reset)));
+
+        assertEquals(
+                Map.of(key, new DataSetting("72", 5, "default", true)), report.groups().get("g1"));
+        assertEquals("", new SiteRules("", List.of(report), true).latestValues().get(key));
+    }
+
+    @Test
+    void onlyANewInstallationExtendsTheAgeOfDeadLettersTo14Days() {
         String key = "policy.%DLQ%*";
         GroupProposal first = new GroupProposal(List.of(host(key, null)), SiteRules.UNKNOWN);
         assertEquals("age=14d", first.firstPolicies(false).get(key).value());

@@ -9,12 +9,16 @@ import io.waystation.spi.store.BackupSettings;
 import io.waystation.spi.text.Text;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Tests what a restore does to company sign-in and bridges, and what its preview says. */
+/**
+ * Tests what a restore does to company sign-in, bridges and retention, and what its preview says.
+ */
 final class RestoredSettingsTest {
     private static final String LDAP = "sign-in.ldap.secret.0";
     private static final Map<String, String> CURRENT = Map.of("account.ada", "now", LDAP, "now");
@@ -29,6 +33,26 @@ final class RestoredSettingsTest {
 
     private boolean isNoted(String text) {
         return notes.stream().anyMatch(note -> note.toString().contains(text));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"72, '',", "'', '',", "72, 24, 0", "168, '', 168"})
+    void aRecordedDefaultAgeNeverBecomesALimit(String recorded, String inNewFile, String option) {
+        ClusterState.Member node =
+                new ClusterState.Member(
+                        "n1", "", List.of(), "", Map.of("retentionHours", recorded), Map.of());
+        ClusterState former =
+                new ClusterState(
+                        1, "", List.of(node), List.of(), List.of(), "", List.of(), "", Map.of());
+        RestorePreview.Group group =
+                new RestorePreview.Group("g1", "sync", List.of("n1"), 0, 0, "", 0);
+
+        Map<String, String> options =
+                new RestoredSettings(
+                                new BackupSettings(Map.of(), Map.of(), "", ""), former, true, notes)
+                        .options(group, List.of(Map.of("retentionHours", inNewFile)), 1);
+
+        assertEquals(option, options.get("group.g1.retentionHours"));
     }
 
     @Test

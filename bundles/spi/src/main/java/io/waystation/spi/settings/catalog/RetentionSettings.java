@@ -3,6 +3,7 @@ package io.waystation.spi.settings.catalog;
 import static io.waystation.spi.settings.catalog.Sizes.GIB;
 
 import io.waystation.spi.settings.Setting;
+import io.waystation.spi.settings.ValueType.OptionalWhole;
 import io.waystation.spi.settings.ValueType.Whole;
 
 import java.util.List;
@@ -10,12 +11,16 @@ import java.util.List;
 /** The settings that control message retention. */
 final class RetentionSettings {
 
+    private static final Whole HOURS_RANGE = new Whole(0, 500_000);
+
     private static final Setting HOURS =
             Setting.node(
                     "broker.retention.hours",
-                    new Whole(0, 500_000),
-                    72,
-                    "Age at which messages are deleted, consumed or not. 0 disables the limit.");
+                    new OptionalWhole(HOURS_RANGE),
+                    "",
+                    "Age at which messages are deleted, consumed or not. 0 disables the limit. If"
+                            + " it is not set, unread messages stay, and consumed ones are deleted"
+                            + " after 72 hours.");
 
     private static final Setting BYTES =
             Setting.node(
@@ -28,7 +33,11 @@ final class RetentionSettings {
     static final List<Setting> ALL =
             List.of(
                     HOURS,
-                    HOURS.perGroup("retentionHours"),
+                    Setting.group(
+                            "retentionHours",
+                            HOURS_RANGE,
+                            "Age at which messages are deleted, consumed or not. 0 disables the"
+                                    + " limit. Overrides broker.retention.hours."),
                     BYTES,
                     BYTES.perGroup("retentionBytes", new Whole(0, 1_000_000_000_000_000L)),
                     Setting.node(

@@ -3,7 +3,8 @@ package io.waystation.spi.settings.data;
 /**
  * The value of a data setting, with its provenance. Immutable.
  *
- * @param value the normalized text; empty for a group option or topic policy that was removed
+ * @param value the normalized text; empty for a group option or topic policy that was removed, and
+ *     for an age limit that is not set
  * @param version orders the changes of one setting: the time of the change in milliseconds since
  *     the epoch, or 0 for a group's initial value
  * @param origin who or what chose the value, in English

@@ -39,6 +39,7 @@ public final class RetentionCommand extends CommandGroup {
     private static final String[] TERMINAL_COLUMNS = {
         "group",
         "retentionHours",
+        "consumedHours",
         "retentionBytes",
         "diskPercentMax",
         "diskPercent",
