@@ -13,7 +13,8 @@ public final class RocketMqKeys {
 
     /**
      * Advice for the operator, by RocketMQ key, for the keys whose values are not imported. Copying
-     * those values could detach a node from its data or cluster, or weaken its durability.
+     * those values could detach a node from its data or cluster, weaken its durability, or delete
+     * unread messages.
      */
     private static final Map<String, String> ADVICE =
             Map.ofEntries(
@@ -37,6 +38,10 @@ public final class RocketMqKeys {
                     entry("namesrvAddr", "set nameserver.list to Waystation's name servers"),
                     entry("storePathRootDir", "choose the directory with --home"),
                     entry("storePathCommitLog", "choose the directory with --home"),
+                    entry(
+                            "fileReservedTime",
+                            "consumed messages are deleted after 72 hours; set"
+                                + " broker.retention.hours only if unread ones may be deleted too"),
                     entry("deleteWhen", "not needed: retention runs continuously"),
                     entry(
                             "diskMaxUsedSpaceRatio",
@@ -63,7 +68,8 @@ public final class RocketMqKeys {
      * if there is one.
      */
     public static Optional<Setting> equivalent(String key) {
-        return Optional.ofNullable(EquivalentSettings.all().get(key));
+        return Optional.ofNullable(EquivalentSettings.all().get(key))
+                .filter(_ -> !ADVICE.containsKey(key));
     }
 
     /**

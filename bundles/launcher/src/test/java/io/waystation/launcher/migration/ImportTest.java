@@ -37,7 +37,6 @@ class ImportTest {
 """
 RESULT KIND NAME DETAIL
 ready setting autoCreateSubscriptionGroup broker.autoCreateGroup = false
-ready setting fileReservedTime broker.retention.hours = 48
 ready setting maxMessageSize broker.message.bytesMax = 8388608
 ready setting messageDelayLevel broker.delay.levels = 1s 5s 1m
 ready topic Orders 3 read and 3 write queues, perm 6
@@ -54,6 +53,7 @@ skipped topic east internal topic
 skipped group TOOLS_CONSUMER internal group
 manual setting brokerClusterName was Shop; set cluster.name on every node
 manual setting brokerName was east; set broker.group before the node's first start, or create a broker group of that name
+manual setting fileReservedTime was 48; consumed messages are deleted after 72 hours; set broker.retention.hours only if unread ones may be deleted too
 manual setting flushDiskType was ASYNC_FLUSH; set store.flush: sync (the default) or async
 unsupported setting innerClientAuthenticationCredentials no counterpart
 unsupported topic Prices attribute cleanup.policy=COMPACTION
@@ -120,12 +120,13 @@ a.json ~ {offsetTable: {}} ~ 2 ~ contains neither
     void keepsSettingsThatTheOperatorHasSet() throws IOException {
         Home home = new Home(directory);
         Files.createDirectories(home.etc());
-        Files.writeString(home.settings(), "broker.retention.hours = 7d\n");
+        Files.writeString(home.settings(), "broker.delay.levels = 7s\n");
 
         new FileImport(RocketMqFiles.read(List.of(SAMPLE))).importSettings(home);
 
         Settings settings = Settings.load(home.settings(), Map.of());
-        assertEquals(168L, settings.value("broker.retention.hours"));
+        assertEquals("7s", settings.value("broker.delay.levels"));
+        assertEquals("", settings.value("broker.retention.hours"));
         assertEquals(8L << 20, settings.value("broker.message.bytesMax"));
         assertEquals("sync", settings.value("store.flush"));
     }

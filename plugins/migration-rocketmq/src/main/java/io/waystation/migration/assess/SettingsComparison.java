@@ -8,6 +8,7 @@ import io.waystation.migration.assess.Assessment.SettingDifference;
 import io.waystation.migration.remote.Brokers;
 import io.waystation.migration.remote.Findings;
 import io.waystation.spi.settings.Setting;
+import io.waystation.spi.settings.data.DefaultAge;
 import io.waystation.spi.text.Text;
 
 import java.util.ArrayList;
@@ -59,19 +60,11 @@ public record SettingsComparison(EffectiveSettings effective, NodeSettings nodes
     /** Describes each difference, and how to adopt those that the operator has not chosen. */
     static void describe(
             List<SettingDifference> differences, List<String> chosen, Findings findings) {
-        for (SettingDifference each : differences) {
-            findings.note(
-                    Text.of(
-                            "MIGRATION_SETTING_DIFFERS",
-                            "RocketMQ has {0}={1}, but after a switch {2}={3} applies",
-                            each.sourceKey(),
-                            each.sourceValue(),
-                            each.key(),
-                            each.value()));
-        }
+        differences.forEach(each -> findings.note(describe(each)));
         List<String> offered =
                 differences.stream()
                         .filter(each -> each.adoptable() && !chosen.contains(each.key()))
+                        .filter(each -> !isDefaultAge(each))
                         .map(SettingDifference::key)
                         .toList();
         if (!offered.isEmpty()) {
@@ -82,6 +75,34 @@ public record SettingsComparison(EffectiveSettings effective, NodeSettings nodes
                                     + " or start with --adopt {0}",
                             String.join(",", offered)));
         }
+    }
+
+    private static Text describe(SettingDifference difference) {
+        return isDefaultAge(difference)
+                ? Text.of(
+                        "MIGRATION_DEFAULT_AGE",
+                        "RocketMQ has {0}={1}, and deletes older messages even if they are unread."
+                            + " After a switch, unread messages stay, and consumed ones are deleted"
+                            + " after {2} hours. Adopt {3} only if unread messages may be deleted"
+                            + " too",
+                        difference.sourceKey(),
+                        difference.sourceValue(),
+                        DefaultAge.HOURS,
+                        difference.key())
+                : Text.of(
+                        "MIGRATION_SETTING_DIFFERS",
+                        "RocketMQ has {0}={1}, but after a switch {2}={3} applies",
+                        difference.sourceKey(),
+                        difference.sourceValue(),
+                        difference.key(),
+                        difference.value());
+    }
+
+    /**
+     * Returns whether adopting RocketMQ's value would end the default that keeps unread messages.
+     */
+    public static boolean isDefaultAge(SettingDifference difference) {
+        return difference.key().equals(DefaultAge.KEY) && difference.value().isEmpty();
     }
 
     /**

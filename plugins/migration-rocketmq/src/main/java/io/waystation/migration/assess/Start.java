@@ -178,6 +178,7 @@ public final class Start {
         running.ifPresent(this::checkBrokers);
         checkTopics(running);
         nameSpecialClients();
+        nameIdleGroups();
         differences = settings.compare(rocketMq);
         adopted = settings.plan(differences, request.adopt());
         SettingsComparison.describe(differences, request.adopt(), findings);
@@ -305,6 +306,22 @@ public final class Start {
                                 + " Waystation's gRPC port, force the switch, move the producers,"
                                 + " and stop the old consumers once the topic has settled",
                             candidates.isEmpty() ? "-" : Findings.brief(candidates)));
+        }
+    }
+
+    /** RocketMQ deletes the backlog of an abandoned group, so nobody may have noticed one. */
+    private void nameIdleGroups() {
+        Set<String> idle = new TreeSet<>();
+        Requests.map(topics(), survey::absentGroups).forEach(idle::addAll);
+        if (!idle.isEmpty()) {
+            findings.note(
+                    Text.of(
+                            "MIGRATION_IDLE_GROUPS",
+                            "Groups {0} have offsets in topics that none of their connected"
+                                + " consumers reads. After a switch, the messages that they have"
+                                + " not read stay here, and can fill the disk. Delete the groups"
+                                + " that are no longer used",
+                            String.join(", ", idle)));
         }
     }
 

@@ -187,6 +187,27 @@ final class MigrationBlockersTest {
                                 .contains("messageDelayLevel")));
     }
 
+    @Test
+    void theAssessmentNamesIdleGroupsAndTheFateOfTheirMessages() {
+        migration.addTopics(1, "forgotten");
+        commitThere("sleeper", "forgotten", 0);
+
+        String assessed = migration.start("--dry-run").requireSuccess();
+
+        assertTrue(
+                assessed.lines()
+                        .anyMatch(line ->
+                                line.contains("sleeper") && line.contains("can fill the disk")),
+                assessed);
+        assertContains(assessed, "After a switch, unread messages stay");
+        assertFalse(
+                assessed.lines()
+                        .anyMatch(line ->
+                                line.contains("--adopt")
+                                        && line.contains("broker.retention.hours")),
+                assessed);
+    }
+
     /** Release 1.0.0 switched topics without start offsets for some groups. */
     @Test
     void aRestartCreatesMissingStartOffsets() {
