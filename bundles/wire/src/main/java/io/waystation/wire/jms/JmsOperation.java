@@ -159,7 +159,8 @@ public enum JmsOperation {
     /**
      * Discards staged messages and marks deliveries as failed, which increases their delivery count
      * or moves them to the dead-letter queue. The request fields {@code TRANSACTION} and {@code
-     * DELIVERY_IDS} are optional. Unknown ids are ignored.
+     * DELIVERY_IDS} are optional. Unknown ids are ignored. A delivery is not counted if, while the
+     * connection held it, the broker had no room for a send of that connection.
      */
     ROLLBACK(21016, true),
 

@@ -139,8 +139,12 @@ public final class Backoff {
      *
      * @param consumer the consumer of that delivery, or null if it is unknown
      */
-    void hold(Subscription subscription, QueuedMessage message, @Nullable Receiver consumer) {
-        Hold hold = add(subscription, message, elapsedNs());
+    void hold(
+            Subscription subscription,
+            QueuedMessage message,
+            @Nullable Receiver consumer,
+            long pauseMsMin) {
+        Hold hold = add(subscription, message, elapsedNs(), pauseMsMin);
         if (hold != null) {
             hold.isInherited = false;
             hold.paused = hold.pausesConsumer ? consumer : null;
@@ -172,7 +176,7 @@ public final class Backoff {
         if (message.failures() > 0) {
             own = byOrder.get(message.order());
             if (own == null) {
-                own = add(subscription, message, 0);
+                own = add(subscription, message, 0, 0);
             }
         }
         if (message.group() == QueuedMessage.NO_GROUP || byGroup.isEmpty()) {
@@ -183,8 +187,10 @@ public final class Backoff {
     }
 
     /** Adds a hold, unless the pause that began at the given time is over. */
-    private @Nullable Hold add(Subscription subscription, QueuedMessage message, long failedAtNs) {
-        long dueNs = failedAtNs + TimeUnit.MILLISECONDS.toNanos(pauseMs(subscription, message));
+    private @Nullable Hold add(
+            Subscription subscription, QueuedMessage message, long failedAtNs, long pauseMsMin) {
+        long pauseMs = Math.max(pauseMsMin, pauseMs(subscription, message));
+        long dueNs = failedAtNs + TimeUnit.MILLISECONDS.toNanos(pauseMs);
         // Beyond the limit, messages are redelivered at once, which keeps their order.
         if (dueNs <= elapsedNs() || byOrder.size() >= Limit.PAUSED.max()) {
             return null;

@@ -24,6 +24,9 @@ import java.util.function.Consumer;
  * it back or remove it before the next flush. Each message holds one reference to its payload.
  */
 public final class Queues {
+    /** Nothing limits uncounted redeliveries, and each writes to a disk that may be almost full. */
+    private static final long UNCOUNTED_PAUSE_MS = 500;
+
     private final Rows rows;
     private final Payloads payloads;
     private final Catalog catalog;
@@ -196,11 +199,35 @@ public final class Queues {
                 settings.deliveriesMax() != 0 && failed.failures() >= settings.deliveriesMax();
         if (isExhausted && mayDeadLetter && !isFinal(subscription.destination(), message)) {
             deadLetter(subscription, failed, DeadLetter.Reason.DELIVERY_LIMIT);
-        } else if (settings.redeliveryDelayMs() > 0 && message.group() == QueuedMessage.NO_GROUP) {
-            schedule(subscription, failed, clock.wallMs() + settings.redeliveryDelayMs());
+        } else {
+            requeue(subscription, failed, consumer, 0);
+        }
+    }
+
+    /**
+     * Like {@link #redeliver}, for a failure that is not the message's fault. The count rises only
+     * from 0 to 1, which marks the message as redelivered.
+     */
+    public void redeliverUncounted(
+            Subscription subscription, QueuedMessage message, Backoff.@Nullable Receiver consumer) {
+        if (message.failures() == 0) {
+            requeue(subscription, message.failed(), consumer, 0);
+        } else {
+            requeue(subscription, message, consumer, UNCOUNTED_PAUSE_MS);
+        }
+    }
+
+    private void requeue(
+            Subscription subscription,
+            QueuedMessage failed,
+            Backoff.@Nullable Receiver consumer,
+            long pauseMsMin) {
+        long delayMs = subscription.destination().settings().redeliveryDelayMs();
+        if (delayMs > 0 && failed.group() == QueuedMessage.NO_GROUP) {
+            schedule(subscription, failed, clock.wallMs() + Math.max(delayMs, pauseMsMin));
         } else {
             makeAvailable(subscription, failed);
-            backoff.hold(subscription, failed, consumer);
+            backoff.hold(subscription, failed, consumer, pauseMsMin);
         }
     }
 

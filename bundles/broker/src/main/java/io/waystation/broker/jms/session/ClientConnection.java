@@ -51,6 +51,7 @@ public final class ClientConnection {
     final SequencedMap<Long, Delivery> deliveries = new LinkedHashMap<>();
     final Map<Long, Work> transactions = new LinkedHashMap<>();
     final Map<Long, Uploads.Upload> uploads = new LinkedHashMap<>();
+    final RecentRefusals refusals = new RecentRefusals();
 
     /**
      * The client's latest socket to this master; null if the client has not reconnected since the

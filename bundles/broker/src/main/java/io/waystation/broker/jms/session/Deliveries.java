@@ -57,7 +57,9 @@ final class Deliveries {
         UNSEEN,
         /** The application may have seen the message, but it was probably only prefetched. */
         POSSIBLY_SEEN,
-        FAILED
+        FAILED,
+        /** The delivery has failed, but is {@linkplain RecentRefusals excused}. */
+        EXCUSED
     }
 
     Deliveries(QueueStore store) {
@@ -226,11 +228,19 @@ final class Deliveries {
     private void reject(
             ClientConnection connection, long[] ids, DeadLetter.Reason reason, String detail) {
         for (Delivery delivery : detach(connection, ids)) {
+            // A client that redelivers by itself has counted the refusals too, and has given up.
+            boolean isExcused =
+                    connection.redelivers
+                            && reason == DeadLetter.Reason.REJECTED
+                            && connection.refusals.excuses(delivery);
             end(
                     delivery,
                     true,
                     (subscription, consumer) -> {
-                        if (!store.queues()
+                        if (isExcused) {
+                            store.queues()
+                                    .redeliverUncounted(subscription, delivery.message(), consumer);
+                        } else if (!store.queues()
                                 .reject(subscription, delivery.message(), reason, detail)) {
                             store.queues()
                                     .redeliver(subscription, delivery.message(), true, consumer);
@@ -242,7 +252,7 @@ final class Deliveries {
 
     private void countRetry(ClientConnection connection, long id) {
         Delivery stored = connection.deliveries.get(id);
-        if (stored != null) {
+        if (stored != null && !connection.refusals.excuses(stored)) {
             Delivery counted =
                     new Delivery(
                             id,
@@ -285,7 +295,9 @@ final class Deliveries {
                 rows.replace(delivery, delivery, consumer.connection.number);
                 returned.computeIfAbsent(consumer, _ -> new ArrayList<>()).add(delivery);
             } else {
-                end(delivery, Outcome.FAILED);
+                boolean isExcused =
+                        branch.refusals.stream().anyMatch(each -> each.excuses(delivery));
+                end(delivery, isExcused ? Outcome.EXCUSED : Outcome.FAILED);
             }
         }
         returned.forEach((consumer, deliveries) -> {
@@ -316,7 +328,8 @@ final class Deliveries {
                     outcome == Outcome.POSSIBLY_SEEN
                             && connection.holder != 0
                             && delivery.message().failures() > 0;
-            end(delivery, isMarked ? Outcome.UNSEEN : outcome);
+            boolean isExcused = outcome != Outcome.UNSEEN && connection.refusals.excuses(delivery);
+            end(delivery, isMarked ? Outcome.UNSEEN : isExcused ? Outcome.EXCUSED : outcome);
             store.rows().checkpoint();
         }
     }
@@ -369,6 +382,8 @@ final class Deliveries {
                                 store.queues().redeliver(subscription, message, false, consumer);
                         case FAILED ->
                                 store.queues().redeliver(subscription, message, true, consumer);
+                        case EXCUSED ->
+                                store.queues().redeliverUncounted(subscription, message, consumer);
                     }
                 });
     }

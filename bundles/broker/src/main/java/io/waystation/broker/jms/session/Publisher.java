@@ -141,11 +141,10 @@ final class Publisher {
             weight += Math.max(1, plan.targets.size());
             fanOut.admit(plan.targets, weight, request.has(JmsField.BLOCKED_MS));
             checkWeight.accept(weight);
-            store.payloads().requireRoom(encoded.length);
+            uploads.requireDisk(sender, encoded.length);
             plans.add(plan);
         }
-        demandsOf(plans)
-                .forEach((target, demand) -> checkQuota(target, demand, Terms.of(sender, request)));
+        demandsOf(plans).forEach((target, demand) -> admit(sender, request, target, demand));
         Map<Long, List<Long>> bodies = new HashMap<>();
         usesOfUploads.forEach(
                 (number, uses) -> bodies.put(number, uploads.takeFor(uses, sender, number)));
@@ -275,6 +274,26 @@ final class Publisher {
             }
         }
         return demands;
+    }
+
+    private void admit(
+            ClientConnection sender, JmsFields request, Subscription target, Demand demand) {
+        try {
+            checkQuota(target, demand, Terms.of(sender, request));
+        } catch (WireException e) {
+            // What can never fit is the message's own fault, and must not block its queue.
+            if (target.couldHold(demand.messages, demand.bytes)) {
+                boolean sendsBack =
+                        Arrays.stream(request.get(JmsField.DELIVERY_IDS, new long[0]))
+                                .mapToObj(sender.deliveries::get)
+                                .anyMatch(
+                                        held -> held != null && held.subscription() == target.id());
+                sender.origin.refusals.add(
+                        store.rows().nextId(),
+                        sendsBack ? RecentRefusals.NO_SUBSCRIPTION : target.id());
+            }
+            throw e;
+        }
     }
 
     private void checkQuota(Subscription target, Demand demand, Terms terms) {

@@ -80,6 +80,7 @@ final class Transactions {
     /** Moves the sends and acknowledgements listed in a request to an XA branch. */
     void transfer(ClientConnection connection, Caller caller, JmsFields request, Work branch) {
         collectSends(connection, caller, request, branch).forEach(routed -> stage(branch, routed));
+        branch.refusals.add(connection.refusals);
         for (Delivery delivery : deliveries.detach(connection, deliveryIds(request))) {
             deliveries.moveTo(delivery, branch);
         }

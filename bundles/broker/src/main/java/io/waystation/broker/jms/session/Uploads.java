@@ -10,6 +10,7 @@ import io.waystation.broker.jms.store.RowWriter;
 import io.waystation.broker.jms.store.Rows;
 import io.waystation.broker.jms.store.Table;
 import io.waystation.spi.access.Permission;
+import io.waystation.wire.WireException;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsError;
 import io.waystation.wire.jms.JmsField;
@@ -78,7 +79,7 @@ final class Uploads {
         } else {
             caller.require(Permission.PUB, address);
         }
-        payloads.requireRoom(chunk.length);
+        requireDisk(connection, chunk.length);
         quota.add(chunk.length);
         long payload = payloads.add(chunk, 1, List.of());
         rows.insert(
@@ -87,6 +88,16 @@ final class Uploads {
         upload.chunks.add(payload);
         upload.bytes += chunk.length;
         connection.uploads.put(number, upload);
+    }
+
+    /** Checks that the disk has room for a sender's bytes, and notes a refusal. */
+    void requireDisk(ClientConnection sender, int bytes) {
+        try {
+            payloads.requireRoom(bytes);
+        } catch (WireException e) {
+            sender.origin.refusals.add(rows.nextId(), RecentRefusals.NO_SUBSCRIPTION);
+            throw e;
+        }
     }
 
     /** Ends an upload. The caller takes over the references to its chunks. */

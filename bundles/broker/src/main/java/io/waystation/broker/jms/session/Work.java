@@ -3,7 +3,9 @@ package io.waystation.broker.jms.session;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /** The sends and acknowledgements of a local transaction or XA branch. */
 final class Work {
@@ -15,6 +17,10 @@ final class Work {
 
     final List<RoutedMessage> sends = new ArrayList<>();
     final List<Delivery> acknowledgements = new ArrayList<>();
+
+    /** The refusals of the connections that have added work to this XA branch. Not stored. */
+    final Set<RecentRefusals> refusals = HashSet.newHashSet(1);
+
     long sendWeight;
 
     Work(long id) {

@@ -12,10 +12,13 @@ import io.waystation.wire.jms.JmsError;
 import io.waystation.wire.jms.JmsField;
 import io.waystation.wire.jms.JmsFields;
 
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /** The XA resource manager. A prepared branch never times out and its commit cannot fail. */
@@ -29,6 +32,9 @@ public final class XaBranches {
     private final Transactions transactions;
     private final NodeClock clock;
     private final Map<String, XaBranch> branches = new LinkedHashMap<>();
+
+    /** The connections of each global transaction, until the first of its branches is removed. */
+    private final Map<String, Set<RecentRefusals>> partners = new HashMap<>();
 
     XaBranches(Rows rows, Transactions transactions, NodeClock clock) {
         this.rows = rows;
@@ -45,6 +51,7 @@ public final class XaBranches {
     void start(ClientConnection connection, Caller caller, JmsFields request) {
         if (request.is(JmsField.JOIN)) {
             require(get(caller, request), State.ACTIVE);
+            addPartner(connection, xid(request));
             return;
         }
         String xid = xid(request);
@@ -53,6 +60,8 @@ public final class XaBranches {
             throw JmsError.INVALID_REQUEST.exception("The transaction timeout is out of range");
         }
         if (branches.containsKey(xid)) {
+            // A gateway joins in this way.
+            addPartner(connection, xid);
             throw JmsError.XID_DUPLICATE.exception("XA branch " + xid + " already exists");
         }
         Limit.BRANCHES.check(branches.size() + 1L);
@@ -60,7 +69,22 @@ public final class XaBranches {
                 new XaBranch(rows.nextId(), xid, connection.number, caller.user(), clock.wallMs());
         branch.deadlineMs = clock.wallMs() + (timeoutMs == 0 ? DEFAULT_TIMEOUT_MS : timeoutMs);
         branches.put(xid, branch);
+        addPartner(connection, xid);
         rows.insert(Table.BRANCH.key(branch.work.id), branch.toRow());
+    }
+
+    private void addPartner(ClientConnection connection, String xid) {
+        String globalId = globalIdOf(xid);
+        Set<RecentRefusals> all = partners.computeIfAbsent(globalId, _ -> HashSet.newHashSet(2));
+        all.add(connection.refusals);
+        connection.refusals.xaPartners.put(globalId, all);
+    }
+
+    /** Returns an Xid without its branch qualifier. */
+    private static String globalIdOf(String xid) {
+        int headerChars = 2 * XID_HEADER_BYTES;
+        return xid.substring(
+                0, headerChars + 2 * HexFormat.fromHexDigits(xid, headerChars - 2, headerChars));
     }
 
     void end(ClientConnection connection, Caller caller, JmsFields request) {
@@ -199,6 +223,9 @@ public final class XaBranches {
 
     private void remove(XaBranch branch) {
         branches.remove(branch.xid);
+        String globalId = globalIdOf(branch.xid);
+        partners.getOrDefault(globalId, Set.of()).forEach(each -> each.xaPartners.remove(globalId));
+        partners.remove(globalId);
         rows.delete(Table.BRANCH.key(branch.work.id));
     }
 
