@@ -2,6 +2,7 @@ package io.waystation.broker.jms;
 
 import io.waystation.broker.group.config.GroupSetup;
 import io.waystation.broker.group.jms.JmsPorts;
+import io.waystation.broker.group.storage.StorageGuard;
 import io.waystation.broker.jms.bridge.Bridges;
 import io.waystation.broker.jms.queue.DeletedDestinations;
 import io.waystation.broker.jms.queue.DestinationStorage;
@@ -59,6 +60,7 @@ final class JmsMaster {
     private final NodeClock clock;
     private final ClientRequests clients;
     private final QueueSweeper sweeper;
+    private final StorageGuard storage;
     private final DeletedDestinations deleted;
     private final IdleDestinations idle;
     private final DestinationSweeper destinations;
@@ -113,6 +115,7 @@ final class JmsMaster {
                         wakeUp);
 
         sweeper = new QueueSweeper(store);
+        storage = ports.storage();
         backfill = new IndexBackfill(store, reads, ports.log());
         bridges = new Bridges(store, ports, clients::publishImported, isInOtherGroup);
         deleted = new DeletedDestinations(store, ports.isClockSuspect());
@@ -276,7 +279,7 @@ final class JmsMaster {
         destinations.sweep();
         boolean hasMoreToDistribute = clients.resumeFanOut();
         boolean hasMoreToMerge = deleted.maintain();
-        boolean hasMoreToSweep = sweeper.sweep(clock.wallMs());
+        boolean hasMoreToSweep = sweeper.sweep(clock.wallMs(), storage.spareBytes());
         boolean hasMoreKeys = clients.sweepKeys();
         rows.checkpoint();
         boolean hasMore =
@@ -309,8 +312,8 @@ final class JmsMaster {
                 0,
                 "Expired JMS messages were discarded because their expiry queue "
                         + queue
-                        + " was full. Consume or purge that queue, or raise its messagesMax or"
-                        + " bytesMax.");
+                        + " or the disk was full. Consume or purge that queue, raise its"
+                        + " messagesMax or bytesMax, or add space.");
     }
 
     private static ReplicaAlarm damaged(long position) {

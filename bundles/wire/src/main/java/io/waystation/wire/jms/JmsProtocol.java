@@ -11,6 +11,12 @@ public final class JmsProtocol {
     /** The queue that receives messages whose delivery failed too often. */
     public static final String DEAD_LETTER_QUEUE = "DLQ";
 
+    /**
+     * The default expiry queue. Unlike any other, it takes only persistent messages, and drops its
+     * oldest ones when it is full or the disk needs their space.
+     */
+    public static final String EXPIRY_QUEUE = "WAYSTATION.EXPIRED";
+
     /** The priority of a message that does not specify one. */
     public static final int DEFAULT_PRIORITY = 4;
 

@@ -47,7 +47,7 @@ public enum JmsSetting {
      * The queue for expired messages, or empty to discard them. Its name may contain {@link
      * #NAME_PLACEHOLDER}.
      */
-    EXPIRY_QUEUE("expiryQueue", "", 0),
+    EXPIRY_QUEUE("expiryQueue", JmsProtocol.EXPIRY_QUEUE, 0),
 
     /** How long a producer waits for room in a full destination; 0 refuses the send at once. */
     BLOCK_TIMEOUT_MS("blockTimeoutMs", 0L, 86_400_000),

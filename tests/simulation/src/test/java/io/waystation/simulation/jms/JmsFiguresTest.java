@@ -288,6 +288,15 @@ final class JmsFiguresTest {
     }
 
     @Test
+    void theDefaultExpiryQueueRaisesNoAlarmForItsMessages() {
+        client.send(stamped(ORDERS, "x").with(JmsField.EXPIRATION, node.clock.wallMs() + 1_000));
+        node.advanceTime(20_000);
+        poll();
+        assertEquals(1L, client.attribute(JmsAddress.queue("WAYSTATION.EXPIRED"), "depth"));
+        assertEquals(Map.of(), alarms(Setting.JMS_AGE_SECONDS, 1));
+    }
+
+    @Test
     void listsTheConsumersOfOneDestination() {
         long exclusive =
                 client.open(fields(JmsField.DESTINATION, ORDERS).with(JmsField.EXCLUSIVE, true));

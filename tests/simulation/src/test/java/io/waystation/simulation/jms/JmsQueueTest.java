@@ -49,6 +49,7 @@ import io.waystation.spi.store.MessageFinder;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsCommand;
 import io.waystation.wire.jms.JmsError;
+import io.waystation.wire.jms.JmsField;
 import io.waystation.wire.jms.JmsFields;
 
 import org.junit.jupiter.api.Test;
@@ -108,7 +109,9 @@ final class JmsQueueTest {
         long inFiveSeconds = node.clock.wallMs() + 5_000;
         client.send(
                 message(QUEUE, "late").with(DELIVERY_TIME, inFiveSeconds),
-                message(DLQ, "stale").with(EXPIRATION, inFiveSeconds));
+                message(DLQ, "stale")
+                        .with(EXPIRATION, inFiveSeconds)
+                        .with(JmsField.NON_PERSISTENT, true));
         node.crash();
         long consumer = client.open(QUEUE);
         assertEquals(List.of(), client.consume(consumer));

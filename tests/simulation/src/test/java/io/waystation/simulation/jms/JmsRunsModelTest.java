@@ -114,7 +114,8 @@ final class JmsRunsModelTest {
             node = JmsNode.withReliableDisk(seed);
             node.setFeatureLevel(form == Form.RUNS ? FeatureLevel.V6 : FeatureLevel.V5);
             operator = node.connect();
-            operator.putPolicy(">", Map.of("backoffInitialMs", 0L, "deliveriesMax", 0L));
+            operator.putPolicy(
+                    ">", Map.of("backoffInitialMs", 0L, "deliveriesMax", 0L, "expiryQueue", ""));
             operator.configure(UNREAD, "messagesMax", 0L);
             readers.add(new Reader(queue, Filter.ALL));
             readers.add(new Reader(queue, byCorrelationId()));

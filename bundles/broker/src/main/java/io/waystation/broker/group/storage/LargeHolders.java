@@ -63,6 +63,11 @@ final class LargeHolders {
         return null;
     }
 
+    /** Returns the free space below which the largest holder is refused. */
+    long marginBytes() {
+        return holders.isEmpty() ? 0 : marginBytes;
+    }
+
     /** Returns the holders that are refused with this much free space. */
     Stream<Holding> refused(long freeBytes) {
         return holders.stream().takeWhile(holder -> isRefused(holder, freeBytes));

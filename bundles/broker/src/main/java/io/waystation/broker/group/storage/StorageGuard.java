@@ -107,6 +107,11 @@ public final class StorageGuard implements GroupFeature {
         return text == null ? null : new Refusal(Refusal.Reason.DISK_FULL, text);
     }
 
+    /** Returns how much the disk can take before any topic or destination is refused. */
+    public long spareBytes() {
+        return parts.disk.roomBytes() - refusable.marginBytes();
+    }
+
     private static boolean isExempt(String kind, String name) {
         return kind.equals(Holding.TOPIC) && DiskGuard.Write.to(name) != DiskGuard.Write.SEND;
     }

@@ -24,6 +24,11 @@ import java.util.TreeMap;
  * from the most specific matching policy that sets it, or else from the setting's default.
  */
 public final class Policies {
+    /** The queue of {@link JmsProtocol#EXPIRY_QUEUE}. */
+    public static final JmsAddress EXPIRED = JmsAddress.queue(JmsProtocol.EXPIRY_QUEUE);
+
+    /** The default {@code bytesMax} of that queue, which nobody may ever consume. */
+    private static final long EXPIRED_BYTES_MAX = 1L << 30;
 
     private final Rows rows;
     private final FeatureGate gate;
@@ -147,7 +152,11 @@ public final class Policies {
                         setting, value, JmsSetting.SOURCE_POLICY, policy.pattern().text());
             }
         }
-        return new Effective(setting, setting.defaultValue(), JmsSetting.SOURCE_DEFAULT, "");
+        Object builtIn =
+                setting == JmsSetting.BYTES_MAX && address.equals(EXPIRED)
+                        ? EXPIRED_BYTES_MAX
+                        : setting.defaultValue();
+        return new Effective(setting, builtIn, JmsSetting.SOURCE_DEFAULT, "");
     }
 
     /**

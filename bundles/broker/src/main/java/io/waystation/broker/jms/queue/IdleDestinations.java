@@ -1,6 +1,7 @@
 package io.waystation.broker.jms.queue;
 
 import io.waystation.broker.jms.queue.Destination.Origin;
+import io.waystation.wire.jms.JmsProtocol;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -116,10 +117,15 @@ public final class IdleDestinations {
                 && destination.subscriptions.stream().noneMatch(IdleDestinations::mayGetRetries);
     }
 
-    /** A retry returns a dead letter only to the very queue that it left. */
+    /**
+     * A retry returns a dead letter only to the very queue that it left. The default expiry queue
+     * keeps no queue, or those for replies would use up the room for destinations.
+     */
     private static boolean mayGetRetries(Subscription queue) {
+        String expiryQueue = queue.destination().settings().expiryQueue();
         return queue.counters.deadLettered > 0
                 || (queue.counters.expired > 0
-                        && !queue.destination().settings().expiryQueue().isEmpty());
+                        && !expiryQueue.isEmpty()
+                        && !expiryQueue.equals(JmsProtocol.EXPIRY_QUEUE));
     }
 }

@@ -51,8 +51,11 @@ public final class QueueSweeper {
     /**
      * Processes one bounded batch of due, expired or deleted messages, and returns whether more
      * work may remain.
+     *
+     * @param spareBytes the disk's room before it refuses a send. The default expiry queue holds no
+     *     more than that, so it is empty by the time that a send is refused
      */
-    public boolean sweep(long nowMs) {
+    public boolean sweep(long nowMs, long spareBytes) {
         queues.backoff().releaseDue();
         queues.timed.removeIf(subscription -> nextTimeMs(subscription) == Long.MAX_VALUE);
         List<Subscription> due =
@@ -76,7 +79,9 @@ public final class QueueSweeper {
         while (!catalog.deleted.isEmpty() && !budget.isSpent()) {
             clearDeleted(catalog.deleted.getFirst(), budget);
         }
-        return budget.isSpent()
+        // The budget lets a batch expire up to two slices.
+        return queues.trimExpired(spareBytes, 2 * SLICE_ROWS)
+                || budget.isSpent()
                 || due.stream().anyMatch(subscription -> nextTimeMs(subscription) <= nowMs);
     }
 
@@ -107,7 +112,10 @@ public final class QueueSweeper {
         }
         for (QueuedMessage message : available.expired(subscription, nowMs, SLICE_ROWS)) {
             queues.expire(subscription, message);
-            budget.spend(0);
+            budget.spend(message.bytes());
+            if (budget.isSpent()) {
+                break;
+            }
         }
         long nextMs = available.firstExpiryMs(subscription);
         subscription.nextExpiryMs =

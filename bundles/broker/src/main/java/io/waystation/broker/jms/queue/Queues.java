@@ -1,6 +1,7 @@
 package io.waystation.broker.jms.queue;
 
 import io.waystation.broker.jms.policy.DestinationSettings;
+import io.waystation.broker.jms.policy.Policies;
 import io.waystation.broker.jms.store.Payloads;
 import io.waystation.broker.jms.store.Row;
 import io.waystation.broker.jms.store.RowWriter;
@@ -8,6 +9,9 @@ import io.waystation.broker.jms.store.Rows;
 import io.waystation.broker.jms.store.Table;
 import io.waystation.spi.env.NodeClock;
 import io.waystation.wire.jms.JmsAddress;
+import io.waystation.wire.jms.JmsField;
+import io.waystation.wire.jms.JmsFields;
+import io.waystation.wire.jms.JmsProtocol;
 
 import org.jspecify.annotations.Nullable;
 
@@ -133,16 +137,62 @@ public final class Queues {
         }
         String name = subscription.destination().settings().expiryQueue();
         // A bridge holds only a copy of a message that expires in its destination too.
-        Subscription target =
-                name.isEmpty() || subscription.spec().isBridge() ? null : catalog.targetQueue(name);
+        boolean isKept =
+                !name.isEmpty()
+                        && !subscription.spec().isBridge()
+                        && (!name.equals(JmsProtocol.EXPIRY_QUEUE) || isPersistent(message));
+        Subscription target = isKept ? catalog.targetQueue(name) : null;
         if (target == null || target == subscription) {
             remove(subscription, message);
-        } else if (target.hasRoomFor(1, message.bytes())) {
+        } else if (hasRoomForExpired(target, message)) {
             divert(subscription, message, target, DeadLetter.Reason.EXPIRED, "");
         } else {
             overflowed.add(target.destination().address().name());
             remove(subscription, message);
         }
+    }
+
+    /** A damaged message counts as persistent. */
+    private boolean isPersistent(QueuedMessage message) {
+        byte[] envelope = payloads.readShared(message.payload());
+        return envelope == null
+                || !Boolean.TRUE.equals(JmsFields.peek(envelope, JmsField.NON_PERSISTENT));
+    }
+
+    /** The default expiry queue may exceed its limits until {@link #trimExpired} runs. */
+    private static boolean hasRoomForExpired(Subscription target, QueuedMessage message) {
+        return target.destination().address().equals(Policies.EXPIRED)
+                ? target.acceptsAsExcess(1, message.bytes())
+                : target.hasRoomFor(1, message.bytes());
+    }
+
+    /**
+     * Drops up to {@code count} of the oldest expired messages while the default expiry queue is
+     * overfull or holds more than {@code bytesMax}, and returns whether it has dropped any.
+     */
+    boolean trimExpired(long bytesMax, int count) {
+        Destination destination = catalog.find(Policies.EXPIRED);
+        if (destination == null) {
+            return false;
+        }
+        Subscription queue = destination.queue();
+        BooleanSupplier isTooLarge = () -> queue.isOverfull() || queue.counters.bytes > bytesMax;
+        long before = queue.counters.dropped;
+        if (isTooLarge.getAsBoolean()) {
+            OldestMessage.headsOf(available, queue, count).stream()
+                    .filter(each ->
+                            each.deadLetter() != null
+                                    && each.deadLetter().reason() == DeadLetter.Reason.EXPIRED)
+                    .sorted(Comparator.comparingLong(QueuedMessage::arrival))
+                    .limit(count)
+                    .takeWhile(_ -> isTooLarge.getAsBoolean())
+                    .forEachOrdered(message -> {
+                        take(queue, message);
+                        drop(queue, message);
+                        overflowed.add(JmsProtocol.EXPIRY_QUEUE);
+                    });
+        }
+        return queue.counters.dropped > before;
     }
 
     /**

@@ -1,7 +1,6 @@
 package io.waystation.broker.jms.session;
 
 import io.waystation.broker.group.alarm.DifferingRepeats;
-import io.waystation.broker.group.alarm.IgnoredProperties;
 import io.waystation.broker.jms.queue.Browser;
 import io.waystation.broker.jms.queue.BulkTransfer;
 import io.waystation.broker.jms.queue.Destination;
@@ -77,9 +76,7 @@ public final class ClientRequests {
         slow = new SlowSubscribers(store, this::disconnect);
         keys = new DuplicateKeys(store, new DifferingRepeats(alarms, store.clock()));
         fanOut = new FanOut(store, slow, keys);
-        VendorProperties vendor =
-                new VendorProperties(new IgnoredProperties(alarms, store.clock()));
-        publisher = new Publisher(store, storage, uploads, fanOut, keys, vendor);
+        publisher = new Publisher(store, storage, uploads, fanOut, keys, alarms);
         transactions = new Transactions(store, publisher, fanOut, deliveries);
         branches = new XaBranches(store.rows(), transactions, store.clock());
         outcomes = new RequestOutcomes(store.rows());

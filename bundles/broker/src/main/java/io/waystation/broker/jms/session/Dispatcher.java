@@ -257,7 +257,7 @@ public final class Dispatcher {
         }
         if (message.isExpired(store.clock().wallMs())) {
             store.queues().expire(consumer.subscription(), message);
-            budget.spend(0);
+            budget.spend(message.bytes());
         } else {
             budget.spend(deliver(consumer, message));
         }

@@ -1,5 +1,7 @@
 package io.waystation.broker.jms.session;
 
+import io.waystation.broker.group.alarm.ExpiredArrivals;
+import io.waystation.broker.group.alarm.IgnoredProperties;
 import io.waystation.broker.jms.queue.Destination;
 import io.waystation.broker.jms.queue.DestinationStorage;
 import io.waystation.broker.jms.queue.QueueStore;
@@ -7,6 +9,7 @@ import io.waystation.broker.jms.queue.QueuedMessage;
 import io.waystation.broker.jms.queue.Subscription;
 import io.waystation.broker.jms.queue.SubscriptionSpec;
 import io.waystation.spi.access.Permission;
+import io.waystation.spi.alarm.ReplicaAlarms;
 import io.waystation.wire.WireException;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsError;
@@ -34,6 +37,7 @@ final class Publisher {
     private final FanOut fanOut;
     private final DuplicateKeys keys;
     private final VendorProperties vendor;
+    private final ExpiredArrivals expired;
 
     /** A validated message and the subscriptions that accept it. */
     private record Plan(
@@ -81,9 +85,10 @@ final class Publisher {
             Uploads uploads,
             FanOut fanOut,
             DuplicateKeys keys,
-            VendorProperties vendor) {
+            ReplicaAlarms alarms) {
         this.keys = keys;
-        this.vendor = vendor;
+        vendor = new VendorProperties(new IgnoredProperties(alarms, store.clock()));
+        expired = new ExpiredArrivals(alarms, store.clock());
         this.store = store;
         this.storage = storage;
         this.uploads = uploads;
@@ -157,8 +162,16 @@ final class Publisher {
                 keys.note(routed.getLast(), plan.destination, plan.envelope, sender);
             }
             vendor.check(sender, plan.destination, plan.envelope);
+            reportIfExpired(sender, plan.destination, routed.getLast().message().expiresAtMs());
         }
         return routed;
+    }
+
+    private void reportIfExpired(ClientConnection sender, Destination target, long expiresAtMs) {
+        long lateMs = expiresAtMs == 0 ? -1 : store.clock().wallMs() - expiresAtMs;
+        if (lateMs >= 0) {
+            expired.report(target.address().toString(), lateMs, sender::describe);
+        }
     }
 
     /**

@@ -117,6 +117,8 @@ final class PolicySection implements Section {
         return destination.depth() > 0
                 && jms.settings(destination.kind(), destination.name()).stream()
                         .anyMatch(each ->
-                                each.setting().equals(EXPIRY_QUEUE) && !each.value().isEmpty());
+                                each.setting().equals(EXPIRY_QUEUE)
+                                        && !each.value().isEmpty()
+                                        && !each.source().equals(JmsSetting.SOURCE_DEFAULT));
     }
 }

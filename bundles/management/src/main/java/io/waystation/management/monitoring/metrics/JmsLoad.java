@@ -2,6 +2,7 @@ package io.waystation.management.monitoring.metrics;
 
 import io.waystation.management.Resource;
 import io.waystation.wire.jms.JmsFigures;
+import io.waystation.wire.jms.JmsProtocol;
 
 /**
  * The sampled figures of a JMS destination. The counts never fall while this node runs, although
@@ -58,9 +59,14 @@ public record JmsLoad(
         return figures.isDeadLetterQueue() ? 0 : figures.oldestAgeMs();
     }
 
-    /** Returns the depth of a dead-letter queue, and 0 for any other destination. */
+    /**
+     * Returns the depth of a dead-letter queue, and 0 for any other destination. The default expiry
+     * queue needs nobody's attention, because expiry is what the senders have asked for.
+     */
     public long deadLetters() {
-        return figures.isDeadLetterQueue() ? figures.depth() : 0;
+        return figures.isDeadLetterQueue() && !name.equals(JmsProtocol.EXPIRY_QUEUE)
+                ? figures.depth()
+                : 0;
     }
 
     /**

@@ -49,7 +49,7 @@ final class JmsMetrics {
             values.set(Metric.JMS_OLDEST_MESSAGE_AGE_SECONDS, labels, figures.oldestAgeMs() / 1e3);
         }
         if (figures.isDeadLetterQueue()) {
-            values.set(Metric.JMS_DEAD_LETTER_MESSAGES, labels, (double) figures.depth());
+            values.set(Metric.JMS_DEAD_LETTER_MESSAGES, labels, (double) load.deadLetters());
         }
     }
 }
