@@ -132,8 +132,8 @@ public class WaystationConnectionFactory
     }
 
     /**
-     * Sets whether new connections understand the destination names and scheduling properties of
-     * ActiveMQ, Artemis and IBM MQ; see {@code docs/reference/jms-vendor-syntax.md}.
+     * Sets whether new connections understand the destination names of ActiveMQ, Artemis and IBM
+     * MQ; see {@code docs/reference/jms-vendor-syntax.md}.
      */
     public void setVendorSyntax(boolean vendorSyntax) {
         this.vendorSyntax = vendorSyntax;

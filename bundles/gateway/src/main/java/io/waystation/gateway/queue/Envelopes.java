@@ -139,7 +139,7 @@ final class Envelopes {
         VendorSchedule schedule = new VendorSchedule(properties::get);
         long nowMs = System.currentTimeMillis();
         long delayMs = Math.min(schedule.delayMs(nowMs), Long.MAX_VALUE - nowMs);
-        properties.remove(VendorSchedule.DELAY);
+        VendorSchedule.removeDelays(properties);
         envelope.with(JmsField.PROPERTIES, unless(Map.of(), properties))
                 .with(JmsField.EXPIRATION, unless(0L, schedule.extend(message.expirationMs())));
         if (delayMs > 0) {

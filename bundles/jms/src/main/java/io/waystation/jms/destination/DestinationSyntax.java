@@ -69,21 +69,17 @@ public final class DestinationSyntax {
             return ParsedDestination.parse(name, isQueue);
         }
         JmsAddress address = isQueue ? Destinations.queue(name) : Destinations.topic(name);
-        if (!isVendor && !hasWarned.get() && looksLikeVendorSyntax(address)) {
-            warn("The name of the " + address + " is taken literally");
-        }
-        return ParsedDestination.literal(address);
-    }
-
-    /** Logs that something needs the option, unless this factory has already logged a warning. */
-    public void warn(String ignored) {
-        if (hasWarned.compareAndSet(false, true)) {
+        if (!isVendor
+                && !hasWarned.get()
+                && looksLikeVendorSyntax(address)
+                && hasWarned.compareAndSet(false, true)) {
             LOG.warn(
-                    "{}. To use the destination syntax and scheduling properties of ActiveMQ,"
-                            + " Artemis and IBM MQ, add {}=true to the connection URL",
-                    ignored,
+                    "The name of the {} is taken literally. To use the destination syntax of"
+                            + " ActiveMQ, Artemis and IBM MQ, add {}=true to the connection URL",
+                    address,
                     OPTION);
         }
+        return ParsedDestination.literal(address);
     }
 
     private static boolean looksLikeVendorSyntax(JmsAddress address) {

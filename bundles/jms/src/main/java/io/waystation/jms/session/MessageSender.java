@@ -124,8 +124,7 @@ final class MessageSender {
             throws JMSException {
         WaystationMessage own = MessageCodec.adopt(message);
         SendOptions options =
-                ScheduleProperties.apply(
-                        own, ofProducer.overriddenBy(parsed.options()), connection.syntax);
+                ScheduleProperties.apply(own, ofProducer.overriddenBy(parsed.options()));
         stamp(own, message, destination, options);
         Destination replyTo = own.getJMSReplyTo();
         JmsFields envelope =
@@ -133,8 +132,8 @@ final class MessageSender {
                         .with(
                                 JmsField.REPLY_TO,
                                 replyTo == null ? null : connection.syntax.parse(replyTo).joined());
-        if (connection.syntax.isVendor() && envelope.has(JmsField.PROPERTIES)) {
-            envelope.get(JmsField.PROPERTIES).remove(VendorSchedule.DELAY);
+        if (envelope.has(JmsField.PROPERTIES)) {
+            VendorSchedule.removeDelays(envelope.get(JmsField.PROPERTIES));
         }
         return envelope;
     }

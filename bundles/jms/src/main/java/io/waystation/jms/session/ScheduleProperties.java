@@ -1,6 +1,5 @@
 package io.waystation.jms.session;
 
-import io.waystation.jms.destination.DestinationSyntax;
 import io.waystation.jms.error.JmsExceptions;
 import io.waystation.jms.message.WaystationMessage;
 import io.waystation.wire.WireException;
@@ -15,15 +14,8 @@ final class ScheduleProperties {
     private ScheduleProperties() {}
 
     /** Returns the options of a send, with the delay that the message's properties ask for. */
-    static SendOptions apply(
-            WaystationMessage message, SendOptions options, DestinationSyntax syntax)
-            throws JMSException {
-        String name = VendorSchedule.findIn(message::getObjectProperty);
-        if (name == null) {
-            return options;
-        }
-        if (!syntax.isVendor()) {
-            syntax.warn("The message property " + name + " has no effect");
+    static SendOptions apply(WaystationMessage message, SendOptions options) throws JMSException {
+        if (VendorSchedule.findIn(message::getObjectProperty) == null) {
             return options;
         }
         VendorSchedule schedule = scheduleOf(message);

@@ -2,6 +2,7 @@ package io.waystation.wire.jms;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Map;
 import java.util.function.Function;
 
 /** The delay that a message asks for with the properties of ActiveMQ or Artemis. Immutable. */
@@ -11,6 +12,9 @@ public final class VendorSchedule {
      * again.
      */
     public static final String DELAY = "AMQ_SCHEDULED_DELAY";
+
+    /** The spelling of {@link #DELAY} that some programs for Artemis use. */
+    private static final String ARTEMIS_DELAY = "_AMQ_SCHED_DELAY";
 
     /** Artemis's delivery time, in milliseconds since 1970. */
     private static final String TIME = "_AMQ_SCHED_DELIVERY";
@@ -39,7 +43,10 @@ public final class VendorSchedule {
                                 + " is not supported: a message can be delayed, but not repeated");
             }
         }
-        delayMs = milliseconds(DELAY, properties.apply(DELAY));
+        delayMs =
+                Math.max(
+                        milliseconds(DELAY, properties.apply(DELAY)),
+                        milliseconds(ARTEMIS_DELAY, properties.apply(ARTEMIS_DELAY)));
         timeMs = milliseconds(TIME, properties.apply(TIME));
     }
 
@@ -47,6 +54,8 @@ public final class VendorSchedule {
     public static @Nullable String findIn(Function<String, @Nullable Object> properties) {
         if (properties.apply(DELAY) != null) {
             return DELAY;
+        } else if (properties.apply(ARTEMIS_DELAY) != null) {
+            return ARTEMIS_DELAY;
         } else if (properties.apply(TIME) != null) {
             return TIME;
         }
@@ -56,6 +65,12 @@ public final class VendorSchedule {
             }
         }
         return null;
+    }
+
+    /** Removes the delays from a message's properties, so that it does not wait when forwarded. */
+    public static void removeDelays(Map<String, ?> properties) {
+        properties.remove(DELAY);
+        properties.remove(ARTEMIS_DELAY);
     }
 
     /** Returns how long the message waits if it is sent at the given time; 0 for not at all. */

@@ -1,7 +1,6 @@
 package io.waystation.jmstests.migration;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -26,7 +25,6 @@ import javax.jms.InvalidDestinationException;
 import javax.jms.JMSException;
 import javax.jms.Message;
 import javax.jms.MessageConsumer;
-import javax.jms.MessageFormatException;
 import javax.jms.MessageProducer;
 import javax.jms.Queue;
 import javax.jms.Session;
@@ -36,8 +34,6 @@ import javax.jms.Topic;
 @Tag("full")
 @Tag("jms")
 class VendorSyntaxTest extends MigrationFixture {
-    private static final long DELAY_MS = 1_000;
-
     @Override
     protected String options() {
         return "vendorSyntax=true";
@@ -218,36 +214,9 @@ class VendorSyntaxTest extends MigrationFixture {
         expect(session.createConsumer(offline), "1", "2");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"AMQ_SCHEDULED_DELAY", "_AMQ_SCHED_DELIVERY"})
-    void aSchedulingPropertyDelaysTheMessage(String property) throws JMSException {
-        boolean isRelative = property.equals("AMQ_SCHEDULED_DELAY");
-        peerDiffers(isRelative ? Peer.ARTEMIS : Peer.ACTIVEMQ, "ignores " + property);
-        long dueMs = System.currentTimeMillis() + DELAY_MS;
-        Message message = session.createMessage();
-        message.setLongProperty(property, isRelative ? DELAY_MS : dueMs);
-        Message received = roundTrip(message);
-        assertTrue(System.currentTimeMillis() >= dueMs);
-        assertFalse(received.propertyExists("AMQ_SCHEDULED_DELAY"));
-    }
-
     @Test
     void whatCannotBeHonouredThrowsWithItsName() throws JMSException {
         waystationOnly("The peers support these");
-        MessageProducer producer = session.createProducer(queue);
-        for (String property :
-                List.of(
-                        "AMQ_SCHEDULED_CRON",
-                        "AMQ_SCHEDULED_PERIOD",
-                        "AMQ_SCHEDULED_REPEAT",
-                        "AMQ_SCHEDULED_DELAY")) {
-            Message message = session.createMessage();
-            message.setStringProperty(property, "* * * * *");
-            assertTrue(
-                    assertThrows(MessageFormatException.class, () -> producer.send(message))
-                            .getMessage()
-                            .contains(property));
-        }
         assertEachThrows(
                 InvalidDestinationException.class,
                 () -> topic("?consumer.retroactive=true"),

@@ -32,7 +32,7 @@ record VendorProperties(IgnoredProperties advice) {
             case "_AMQ_LVQ_NAME", "_AMQ_GROUP_ID", "AMQ_SCHEDULER_ACTION" -> true;
             case "AMQ_SCHEDULED_CRON", "AMQ_SCHEDULED_PERIOD", "AMQ_SCHEDULED_REPEAT" ->
                     isSet(value);
-            // With the vendor syntax, the client has turned these into a delivery time.
+            // A client from 2.0.0 on has turned these into a delivery time.
             case "AMQ_SCHEDULED_DELAY", "_AMQ_SCHED_DELIVERY", "_AMQ_SCHED_DELAY" ->
                     isSet(value) && envelope.get(JmsField.DELIVERY_TIME, 0L) == 0;
             case "JMSXGroupSeq" -> String.valueOf(value).startsWith("-");
