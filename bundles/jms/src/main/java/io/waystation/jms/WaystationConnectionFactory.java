@@ -40,7 +40,7 @@ import javax.naming.StringRefAddr;
  * Creates connections of every kind (plain, queue, topic and XA) to a Waystation cluster.
  *
  * <pre>{@code
- * new WaystationConnectionFactory("waystation://host:9876,host2:9876?failoverTimeoutMs=-1")
+ * new WaystationConnectionFactory("waystation://host:9876,host2:9876")
  * }</pre>
  *
  * <p>The URL lists name servers and may have options; see {@code docs/reference/client-options.md}.

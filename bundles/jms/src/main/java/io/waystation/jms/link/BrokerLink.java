@@ -397,6 +397,29 @@ public final class BrokerLink {
         }
     }
 
+    /**
+     * Fails all requests of a disconnected link, and never sends them.
+     *
+     * @return whether the broker may now hold something that the client has given up, such as a
+     *     delivery or a consumer
+     */
+    boolean abandonRequests(WireException reason) {
+        try (Mutex.Hold hold = mutex.hold()) {
+            submitDeferred();
+            boolean hasDiverged = false;
+            for (Request request : requests.removeAll()) {
+                JmsOperation operation = request.operation();
+                // A commit notices by their count if it lacks sends, or has too many.
+                hasDiverged |=
+                        operation.isSequenced()
+                                && operation != JmsOperation.SEND
+                                && operation != JmsOperation.CREATE_DESTINATION;
+                request.fail(reason);
+            }
+            return hasDiverged;
+        }
+    }
+
     private void failRequestsIfEnded() {
         WireException reason = failure;
         if (reason != null) {

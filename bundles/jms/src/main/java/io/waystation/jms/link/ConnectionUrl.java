@@ -36,7 +36,7 @@ import javax.jms.JMSSecurityException;
  */
 public final class ConnectionUrl {
 
-    /** The failover timeout of a connection that never gives up. */
+    /** A timeout that never passes. */
     static final long UNLIMITED = Long.MAX_VALUE;
 
     private static final String SCHEME = "waystation://";
@@ -53,6 +53,7 @@ public final class ConnectionUrl {
                     "blockOnNonPersistentSend",
                     "connectTimeoutMs",
                     "failoverTimeoutMs",
+                    "callTimeoutMs",
                     "tls",
                     "trustStore",
                     "trustStorePassword",
@@ -71,6 +72,7 @@ public final class ConnectionUrl {
     private final boolean blocksOnNonPersistentSend;
     private final int connectTimeoutMs;
     private final long failoverTimeoutMs;
+    private final long callTimeoutMs;
     private final ClassAllowList allowedClasses;
     private final boolean usesVendorSyntax;
     private final boolean usesTls;
@@ -95,10 +97,12 @@ public final class ConnectionUrl {
         blocksOnAcknowledge = flag("blockOnAcknowledge", true);
         blocksOnNonPersistentSend = flag("blockOnNonPersistentSend", true);
         connectTimeoutMs = number("connectTimeoutMs", 10_000, 1, 3_600_000);
-        failoverTimeoutMs =
-                "-1".equals(options.get("failoverTimeoutMs"))
-                        ? UNLIMITED
-                        : number("failoverTimeoutMs", 120_000, 1, JmsProtocol.OUTCOME_RETENTION_MS);
+        failoverTimeoutMs = outageLimit("failoverTimeoutMs", UNLIMITED);
+        // Whoever sets a failover timeout expects calls to wait for that long.
+        callTimeoutMs =
+                outageLimit(
+                        "callTimeoutMs",
+                        options.containsKey("failoverTimeoutMs") ? UNLIMITED : 120_000);
         allowedClasses = ClassAllowList.parse(options.getOrDefault(ClassAllowList.OPTION, ""));
         if (!options.getOrDefault("zone", "any").matches("[\\w.-]{1,127}")) {
             throw new IllegalArgumentException("zone must be a name, as in a node's node.zone");
@@ -181,6 +185,15 @@ public final class ConnectionUrl {
             throw new IllegalArgumentException(name + " must be true or false");
         }
         return Boolean.parseBoolean(text);
+    }
+
+    private long outageLimit(String name, long defaultMs) {
+        if (!options.containsKey(name)) {
+            return defaultMs;
+        }
+        return "-1".equals(options.get(name))
+                ? UNLIMITED
+                : number(name, 0, 1, JmsProtocol.OUTCOME_RETENTION_MS);
     }
 
     private int number(String name, int defaultValue, int min, long max) {
@@ -294,6 +307,10 @@ public final class ConnectionUrl {
 
     long failoverTimeoutMs() {
         return failoverTimeoutMs;
+    }
+
+    long callTimeoutMs() {
+        return callTimeoutMs;
     }
 
     /** Returns the URL without its options. */

@@ -67,6 +67,11 @@ public final class LinkSupervisor {
     private long warnedNs = System.nanoTime();
     private long outageStartNs;
     private long outageLimitMs;
+
+    /** The length of an outage after which calls fail, although the reconnect continues. */
+    private long callLimitMs = ConnectionUrl.UNLIMITED;
+
+    private boolean haveCallsFailed;
     private volatile @Nullable Long closeStartNs;
 
     private LinkSupervisor(
@@ -79,7 +84,7 @@ public final class LinkSupervisor {
         this.url = url;
         this.needsVendorSyntax = needsVendorSyntax;
         user = credentials.map(Credentials::accessKey).orElse("");
-        connector = new Connector(url, credentials, link::onBrokerRequest, this::isOverdue);
+        connector = new Connector(url, credentials, link::onBrokerRequest, this::mustStopWaiting);
         outageStartNs = System.nanoTime();
         outageLimitMs = url.connectTimeoutMs();
     }
@@ -167,6 +172,7 @@ public final class LinkSupervisor {
 
     private void supervise(RemotingChannel first) {
         outageLimitMs = url.failoverTimeoutMs();
+        callLimitMs = url.callTimeoutMs();
         try {
             monitor(first);
             outageStartNs = System.nanoTime();
@@ -211,7 +217,8 @@ public final class LinkSupervisor {
     }
 
     private RemotingChannel connectWithRetries() throws InterruptedException {
-
+        haveCallsFailed = false;
+        Long refusedNs = null;
         while (true) {
             try {
                 if (!isMasterKnown) {
@@ -227,6 +234,13 @@ public final class LinkSupervisor {
                     link.failTransmitted();
                 } else if (!isRetriable(error)) {
                     throw e;
+                } else if (error == JmsError.SECURITY) {
+                    // If this lasts, the application must learn that it needs new credentials.
+                    if (refusedNs == null) {
+                        refusedNs = System.nanoTime();
+                    } else if (elapsedMs(refusedNs) >= callLimitMs) {
+                        throw e;
+                    }
                 }
                 if (isMasterKnown) {
                     connector.alternate();
@@ -329,6 +343,9 @@ public final class LinkSupervisor {
         if (isOverdue()) {
             throw failure("Cannot connect to " + url + " after " + outageMs + " ms", cause);
         }
+        if (outageMs >= callLimitMs) {
+            failCalls(outageMs, cause);
+        }
         if (Math.min(outageMs, elapsedMs(warnedNs)) >= WARNING_INTERVAL_MS) {
             warnedNs = System.nanoTime();
             LOG.warn(
@@ -338,6 +355,26 @@ public final class LinkSupervisor {
                     cause.getMessage());
         }
         Thread.sleep(Math.min(BACKOFF_MS_MAX, Math.max(BACKOFF_MS_MIN, outageMs / 20)));
+    }
+
+    private void failCalls(long outageMs, WireException cause) {
+        haveCallsFailed = true;
+        String message =
+                "The call's outcome is unknown; cannot connect to "
+                        + url
+                        + " after "
+                        + outageMs
+                        + " ms";
+        if (link.abandonRequests(failure(message, cause)) && epoch != null) {
+            // A broker that is shown a later epoch releases all that the connection holds.
+            epoch++;
+            hasExpired = true;
+        }
+    }
+
+    /** Calls end only one attempt of an outage, so that they cannot prevent a slow reconnect. */
+    private boolean mustStopWaiting() {
+        return isOverdue() || (!haveCallsFailed && elapsedMs(outageStartNs) >= callLimitMs);
     }
 
     private boolean isOverdue() {

@@ -27,6 +27,23 @@ class ConnectionUrlTest {
         assertEquals("waystation://a:1,b:9876,[::1]:2", url.toString());
     }
 
+    /** An empty column stands for no limit. */
+    @ParameterizedTest
+    @CsvSource({
+        "'', , 120000",
+        "failoverTimeoutMs=-1, , ",
+        "failoverTimeoutMs=600000, 600000, ",
+        "callTimeoutMs=-1, , ",
+        "failoverTimeoutMs=600000&callTimeoutMs=5000, 600000, 5000"
+    })
+    void onlyCallsTimeOutUnlessAFailoverTimeoutIsSet(String options, Long failoverMs, Long callMs)
+            throws Exception {
+        ConnectionUrl url = ConnectionUrl.parse("waystation://a?" + options);
+        assertEquals(
+                failoverMs == null ? ConnectionUrl.UNLIMITED : failoverMs, url.failoverTimeoutMs());
+        assertEquals(callMs == null ? ConnectionUrl.UNLIMITED : callMs, url.callTimeoutMs());
+    }
+
     @ParameterizedTest
     @CsvSource({
         "tcp://a:61616, must start with",

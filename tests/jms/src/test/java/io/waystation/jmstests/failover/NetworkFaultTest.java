@@ -166,4 +166,57 @@ class NetworkFaultTest extends JmsFixture {
         assertEquals("CONNECTION_FAILED", next(problems).getErrorCode());
         assertThrows(JMSException.class, relayed::createSession);
     }
+
+    @Test
+    void consumersResumeAfterAnOutageInWhichCallsHaveTimedOut() throws Exception {
+        Connection relayed = connectThroughRelay("callTimeoutMs=200");
+        BlockingQueue<String> heard = new LinkedBlockingQueue<>();
+        relayed.createSession()
+                .createConsumer(queue)
+                .setMessageListener(message -> heard.add(text(message)));
+        MessageConsumer subscriber = relayed.createSession().createConsumer(topic);
+        Future<?> receiving = inBackground(() -> heard.add(text(subscriber.receive())));
+        Session sender = relayed.createSession();
+        MessageProducer producer = sender.createProducer(queue);
+
+        broker.interrupt();
+        for (int i = 0; i < 2; i++) {
+            assertTimesOut(() -> producer.send(sender.createTextMessage("timed out")));
+        }
+        send(queue, "during");
+        assertFalse(receiving.isDone());
+        broker.resume();
+
+        assertEquals("during", next(heard));
+        producer.send(sender.createTextMessage("after"));
+        assertEquals("after", next(heard));
+        send(topic, "published");
+        assertEquals("published", next(heard));
+    }
+
+    /** The broker still has the connection, and would hold the message for as long as it lives. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theInputOfATransactionWhoseEndHasTimedOutIsRedelivered(boolean commits) throws Exception {
+        Session transacted =
+                connectThroughRelay("callTimeoutMs=200").createSession(Session.SESSION_TRANSACTED);
+        MessageConsumer consumer = transacted.createConsumer(queue);
+        send(queue, "a");
+        next(consumer);
+
+        broker.interrupt();
+        assertTimesOut(commits ? transacted::commit : transacted::rollback);
+        broker.resume();
+
+        assertTrue(next(consumer).getJMSRedelivered());
+        transacted.commit();
+        expect(consumer);
+        assertNull(problems.poll());
+    }
+
+    private static void assertTimesOut(Executable call) {
+        JMSException timeout = assertThrows(JMSException.class, call);
+        assertEquals(JMSException.class, timeout.getClass());
+        assertEquals("CONNECTION_FAILED", timeout.getErrorCode());
+    }
 }

@@ -46,7 +46,23 @@ public final class RelayedBroker implements AutoCloseable {
     }
 
     void routeTo(String address) {
-        BrokerData group = new BrokerData("test", "g1", Map.of(0L, address), null);
+        routeTo(Map.of(0L, address));
+    }
+
+    /** Begins an outage: the broker is unreachable, and the name server lists no master. */
+    void interrupt() {
+        routeTo(Map.of());
+        relay.hold(TcpRelay.Direction.FORWARD);
+        relay.reset();
+    }
+
+    void resume() {
+        dropSockets();
+        routeTo("127.0.0.1:" + relay.port());
+    }
+
+    private void routeTo(Map<Long, String> brokers) {
+        BrokerData group = new BrokerData("test", "g1", brokers, null);
         route = new TopicRouteData(List.of(group), List.of(), null).encode();
     }
 

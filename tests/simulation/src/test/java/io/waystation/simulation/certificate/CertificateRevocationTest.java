@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import io.waystation.jms.WaystationConnectionFactory;
 import io.waystation.spi.tls.TlsContexts;
 import io.waystation.spi.tls.TlsFiles;
 import io.waystation.spi.tls.TlsIdentity;
@@ -23,8 +24,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
+import javax.jms.Connection;
+import javax.jms.JMSException;
 import javax.net.ssl.SSLContext;
 
 /** Tests revocation lists, and what they do to open connections. */
@@ -52,6 +57,25 @@ final class CertificateRevocationTest extends CertifiedNodeFixture {
         assertContains("failed the revocation", send(connect(TlsOptions.of(context)), "orders"));
         assertEquals(1, handshakes.get(), "full handshakes");
         assertEquals("OK", send(other, "orders"));
+    }
+
+    /** A listener that waited for ever would hide that its application needs new credentials. */
+    @Test
+    void aJmsConnectionFailsOnceItHasBeenRefusedForTheTimeoutOfCalls() throws Exception {
+        TestAuthority authority = trusted("JMS CA");
+        TlsIdentity identity = authority.issue("shop");
+        String url =
+                "waystation://%s?connectTimeoutMs=60000&callTimeoutMs=200&trustStore=%s&keyStore=%s"
+                        .formatted(
+                                node.nodes.nameServer(), node.trustStore, node.keyStore(identity));
+        CompletableFuture<JMSException> problem = new CompletableFuture<>();
+        try (Connection connection = new WaystationConnectionFactory(url).createConnection()) {
+            connection.setExceptionListener(problem::complete);
+            upload(authority.revoke(Instant.now(), identity));
+            JMSException failure = problem.get(60, TimeUnit.SECONDS);
+            assertEquals("CONNECTION_FAILED", failure.getErrorCode());
+            assertContains("revocation", failure.getMessage());
+        }
     }
 
     @Test

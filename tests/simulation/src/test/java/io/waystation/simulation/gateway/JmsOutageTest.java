@@ -28,19 +28,15 @@ import javax.jms.TextMessage;
 @Tag("clients")
 @Timeout(value = 240, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class JmsOutageTest {
-    /** The default timeout is exceeded with {@code -Doutage.seconds=125}. */
+    /** The timeout of calls is exceeded with {@code -Doutage.seconds=125}. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void listenerWithoutAFailoverTimeoutContinues(boolean losesData, @TempDir Path directory)
-            throws Exception {
+    void aListenerContinuesByDefault(boolean losesData, @TempDir Path directory) throws Exception {
         BlockingQueue<Object> events = new LinkedBlockingQueue<>();
         try (Gateways node =
                         new Gateways(directory, 1, EchoProtocol.NAME, EchoProtocol::new, Map.of());
                 JMSContext listener =
-                        new WaystationConnectionFactory(
-                                        "waystation://"
-                                                + node.nameServer()
-                                                + "?failoverTimeoutMs=-1")
+                        new WaystationConnectionFactory("waystation://" + node.nameServer())
                                 .createContext();
                 JMSContext sender = listener.createContext(JMSContext.AUTO_ACKNOWLEDGE)) {
             Queue queue = listener.createQueue("orders");
