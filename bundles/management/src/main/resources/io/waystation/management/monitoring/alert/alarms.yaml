@@ -1148,6 +1148,23 @@
     remedy: 请检查应用是否依赖该属性。
   manual: reference/message-properties.md
 
+- name: JMS_EXPIRED_ON_ARRIVAL
+  severity: warning
+  scope: replica
+  owner: destination
+  revision: 3
+  condition: within the last hour, a JMS message had already expired when it arrived
+  en:
+    title: JMS messages arrive expired
+    message: "{detail}"
+    remedy: Correct the sender's clock or raise the time to live, and retry the messages from their expiry queue.
+  zh:
+    title: JMS 消息到达时已过期
+    message: 有 JMS 消息在到达时已经过期。{detail}
+    remedy: 请校准发送方的时钟或延长存活时间，然后从过期队列重试这些消息。
+  page: jms
+  manual: tasks/jms-policies.md#messages-that-arrive-expired
+
 - name: JMS_EXPIRY_QUEUE_FULL
   severity: warning
   scope: replica
