@@ -21,6 +21,9 @@ public final class ClientCompatibility {
     private static final int VERSION_5_3_0 = 473;
     private static final int GO = Language.number("GO");
 
+    /** RocketMQ's Java client puts this field into every send, and Waystation's into none. */
+    private static final String UNIT_MODE_FIELD = "k";
+
     private ClientCompatibility() {}
 
     /**
@@ -41,6 +44,17 @@ public final class ClientCompatibility {
     public static boolean isOwnClient(RemotingCommand request) {
         return request.serialization() == Serialization.BINARY
                 && request.version() == RemotingCommand.VERSION;
+    }
+
+    /**
+     * Returns whether only the attempts of one send can share its message id. Waystation's client
+     * and gateways have an id for each send, unless they republish a stored message. RocketMQ's
+     * remoting clients keep the id of a message object however often it is sent.
+     */
+    public static boolean hasUniqueIds(RemotingCommand send) {
+        return isOwnClient(send)
+                && !send.has(UNIT_MODE_FIELD)
+                && !send.has(WaystationRequestCode.CHOSEN_QUEUE_FIELD);
     }
 
     /**

@@ -8,6 +8,7 @@ import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
 import io.waystation.wire.ResponseCode;
+import io.waystation.wire.Serialization;
 import io.waystation.wire.body.ClientConnection;
 import io.waystation.wire.body.TextTable;
 import io.waystation.wire.header.SendRequestHeader;
@@ -100,7 +101,7 @@ public final class RawClient implements AutoCloseable {
      * @param id the value of the message's {@code UNIQ_KEY} property
      */
     RemotingCommand sendWithId(String topic, String body, String id) throws Exception {
-        return send(topic, body, "UNIQ_KEY" + (char) 1 + id + (char) 2);
+        return sendAsOwnClient(topic, body, "UNIQ_KEY" + (char) 1 + id + (char) 2);
     }
 
     /** Sends a message with an encoded block of properties. */
@@ -129,17 +130,39 @@ public final class RawClient implements AutoCloseable {
         return response;
     }
 
-    void sendOneWay(String topic, String body, String properties) {
-        sendOneWay(sendRequest(topic, 0, body.getBytes(StandardCharsets.UTF_8), properties, false));
-    }
-
     void sendOneWay(RemotingCommand request) {
         channel.sendOneWay(request);
     }
 
     static RemotingCommand sendRequest(
             String topic, int queue, byte[] body, String properties, boolean isBatch) {
-        return RemotingCommand.request(RequestCode.SEND_MESSAGE_V2)
+        return sendRequest(Serialization.JSON, topic, queue, body, properties, isBatch);
+    }
+
+    /** Sends to queue 0 in the format of Waystation's client and gateways. */
+    public RemotingCommand sendAsOwnClient(String topic, String body, String properties)
+            throws Exception {
+        return sendAsOwnClient(topic, body.getBytes(StandardCharsets.UTF_8), properties, false);
+    }
+
+    RemotingCommand sendAsOwnClient(String topic, byte[] body, String properties, boolean isBatch)
+            throws Exception {
+        RemotingCommand response =
+                call(
+                        sendRequest(Serialization.BINARY, topic, 0, body, properties, isBatch)
+                                .withRemark(SendRequestHeader.FOR_MASTER));
+        response.release();
+        return response;
+    }
+
+    static RemotingCommand sendRequest(
+            Serialization format,
+            String topic,
+            int queue,
+            byte[] body,
+            String properties,
+            boolean isBatch) {
+        return RemotingCommand.request(RequestCode.SEND_MESSAGE_V2, format)
                 .add("a", "producers")
                 .add("b", topic)
                 .add("c", "TBW102")

@@ -5,7 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.waystation.replication.masterslave.SyncStrategy;
 import io.waystation.spi.NodeId;
+import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.ResponseCode;
+import io.waystation.wire.Serialization;
+import io.waystation.wire.WaystationRequestCode;
 import io.waystation.wire.message.BatchBody;
 import io.waystation.wire.message.PropertiesWriter;
 
@@ -47,63 +50,78 @@ class ResendTest {
                     StandardCharsets.UTF_8.encode(properties("UNIQ_KEY", body)));
         }
         return RawClient.offset(
-                client.send(TOPIC, Arrays.copyOf(batch.array(), batch.position()), "", true));
+                client.sendAsOwnClient(
+                        TOPIC, Arrays.copyOf(batch.array(), batch.position()), "", true));
     }
 
     @Test
     void onlyAnIdenticalMessageIsADuplicate(@TempDir Path directory) throws Exception {
         try (ThreeBrokers brokers = new ThreeBrokers(directory, SyncStrategy::new)) {
             try (RawClient client = connect(brokers)) {
-                assertEquals(0, RawClient.offset(client.send(TOPIC, "a", properties())));
+                assertEquals(0, RawClient.offset(client.sendAsOwnClient(TOPIC, "a", properties())));
                 assertEquals(1, sendBatch(client, 0, "b", "c"));
                 assertEquals(3, sendBatch(client, 0, "d", "e", "f", "g", "h", "i"));
             }
             brokers.kill(brokers.awaitSettled());
             try (RawClient client = connect(brokers)) {
-                assertEquals(0, RawClient.offset(client.send(TOPIC, "a", properties())));
+                assertEquals(0, RawClient.offset(client.sendAsOwnClient(TOPIC, "a", properties())));
                 assertEquals(1, sendBatch(client, 0, "b", "c"));
                 assertEquals(
                         0,
-                        RawClient.offset(client.send(TOPIC, "a", properties("POP_CK", "0 1"))),
+                        RawClient.offset(
+                                client.sendAsOwnClient(TOPIC, "a", properties("POP_CK", "0 1"))),
                         "a POP receipt is not stored");
 
                 assertEquals(
                         9,
-                        RawClient.offset(client.send(TOPIC, "new", properties("UNIQ_KEY", "d"))));
+                        RawClient.offset(
+                                client.sendAsOwnClient(TOPIC, "new", properties("UNIQ_KEY", "d"))));
                 assertEquals(
                         10,
                         RawClient.offset(
-                                client.send(TOPIC, "e", properties("UNIQ_KEY", "e", "TAGS", "x"))));
+                                client.sendAsOwnClient(
+                                        TOPIC, "e", properties("UNIQ_KEY", "e", "TAGS", "x"))));
                 assertEquals(11, sendBatch(client, 7, "b", "c"), "another flag");
                 assertEquals(13, sendBatch(client, 0, "g", "f"), "another order");
                 assertEquals(15, sendBatch(client, 0, "h", "h"), "one message twice");
-                client.send(TOPIC, "i", properties("UNIQ_KEY", "i", "DELAY", "1"));
+                client.sendAsOwnClient(TOPIC, "i", properties("UNIQ_KEY", "i", "DELAY", "1"));
                 brokers.await(
                         "the delayed message", () -> client.pull(TOPIC, 17).equals(List.of("i")));
             }
         }
     }
 
+    /** RocketMQ's client keeps the id of a message object, and so does a republication. */
     @Test
-    void anIdMatchesOnlyItsNewestMessage(@TempDir Path directory) throws Exception {
-        String other = properties("UNIQ_KEY", "other");
-        String third = properties("UNIQ_KEY", "third");
+    void anIdThatCanBeReusedProvesNoRepeat(@TempDir Path directory) throws Exception {
         try (ThreeBrokers brokers = new ThreeBrokers(directory, SyncStrategy::new)) {
             try (RawClient client = connect(brokers)) {
-                client.send(TOPIC, "on", properties());
-                client.send(TOPIC, "off", properties());
-                client.send(TOPIC, "ON", other);
-                client.send(TOPIC, "up", third);
+                sendWithReusedIds(client);
             }
             brokers.kill(brokers.awaitSettled());
             try (RawClient client = connect(brokers)) {
-                assertEquals(4, RawClient.offset(client.send(TOPIC, "on", properties())));
-                assertEquals(5, RawClient.offset(client.send(TOPIC, "OFF", other)));
-                assertEquals(6, RawClient.offset(client.send(TOPIC, "ON", other)));
-                client.sendOneWay(TOPIC, "down", third);
-                assertEquals(8, RawClient.offset(client.send(TOPIC, "up", third)));
+                sendWithReusedIds(client);
+                assertEquals(
+                        List.of("json", "binary", "republished", "json", "binary", "republished"),
+                        client.pull(TOPIC, 0));
             }
         }
+    }
+
+    private static void sendWithReusedIds(RawClient client) throws Exception {
+        for (RemotingCommand send :
+                List.of(
+                        request(Serialization.JSON, "json").add("k", false),
+                        request(Serialization.BINARY, "binary").add("k", false),
+                        request(Serialization.BINARY, "republished")
+                                .add(WaystationRequestCode.CHOSEN_QUEUE_FIELD, true))) {
+            assertEquals(ResponseCode.SUCCESS, client.codeOf(send));
+        }
+    }
+
+    private static RemotingCommand request(Serialization format, String id) {
+        byte[] body = id.getBytes(StandardCharsets.UTF_8);
+        return RawClient.sendRequest(format, TOPIC, 0, body, properties("UNIQ_KEY", id), false);
     }
 
     @Test
@@ -111,11 +129,11 @@ class ResendTest {
         String overdue = properties("__STARTDELIVERTIME", "1");
         try (ThreeBrokers brokers = new ThreeBrokers(directory, SyncStrategy::new)) {
             try (RawClient client = connect(brokers)) {
-                assertEquals(0, RawClient.offset(client.send(TOPIC, "a", overdue)));
+                assertEquals(0, RawClient.offset(client.sendAsOwnClient(TOPIC, "a", overdue)));
             }
             brokers.kill(brokers.awaitSettled());
             try (RawClient client = connect(brokers)) {
-                assertEquals(1, RawClient.offset(client.send(TOPIC, "a", overdue)));
+                assertEquals(1, RawClient.offset(client.sendAsOwnClient(TOPIC, "a", overdue)));
             }
         }
     }
@@ -124,7 +142,7 @@ class ResendTest {
     void aDuplicateIsRefusedBelowMinInSync(@TempDir Path directory) throws Exception {
         try (ThreeBrokers brokers = new ThreeBrokers(directory, SyncStrategy::new)) {
             try (RawClient client = connect(brokers)) {
-                assertEquals(0, RawClient.offset(client.send(TOPIC, "a", properties())));
+                assertEquals(0, RawClient.offset(client.sendAsOwnClient(TOPIC, "a", properties())));
             }
             brokers.kill(brokers.awaitSettled());
             NodeId master = brokers.awaitSettled();
@@ -137,12 +155,14 @@ class ResendTest {
             try (RawClient client = connect(brokers)) {
                 int refusal = client.send(TOPIC, "new").code();
                 assertNotEquals(ResponseCode.SUCCESS, refusal);
-                assertEquals(refusal, client.send(TOPIC, "a", properties()).code());
+                assertEquals(refusal, client.sendAsOwnClient(TOPIC, "a", properties()).code());
 
                 brokers.heal(slave);
                 brokers.await(
                         "an acknowledgement",
-                        () -> client.send(TOPIC, "a", properties()).code() == ResponseCode.SUCCESS);
+                        () ->
+                                client.sendAsOwnClient(TOPIC, "a", properties()).code()
+                                        == ResponseCode.SUCCESS);
                 assertEquals(List.of("a"), client.pull(TOPIC, 0));
             }
         }

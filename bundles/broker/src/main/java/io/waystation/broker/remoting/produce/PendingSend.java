@@ -97,7 +97,7 @@ final class PendingSend extends SendCommand {
      */
     boolean hasAmbiguousIds() {
         return origin.request.isOneWay()
-                || (!ClientCompatibility.isOwnClient(origin.request)
+                || (!ClientCompatibility.hasUniqueIds(origin.request)
                         && origin.context.routes().queues(topic()).size() > 1);
     }
 

@@ -6,6 +6,7 @@ import io.waystation.broker.group.format.MessageDraft;
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.lifecycle.MasterQueries;
 import io.waystation.broker.group.state.GroupView;
+import io.waystation.broker.limits.ClientCompatibility;
 import io.waystation.broker.remoting.resend.StoredCopies.Copy;
 import io.waystation.broker.remoting.resend.StoredCopies.Period;
 import io.waystation.spi.env.NodeClock;
@@ -26,20 +27,16 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 
 /**
- * Recognizes repeated sends, which get the original's result. For a minute after an election, it
- * checks every topic, because the previous master may have stored a send without responding. It
- * always checks a topic that has a duplicate window.
- *
- * <p>The whole message is compared, because RocketMQ's client keeps the unique key when an
- * application reuses a message object. For the same reason, an id matches only its newest message.
- * Delayed and half messages are never treated as duplicates. Thread-safe.
+ * Recognizes repeated sends, which get the original's result. It always checks a topic that has a
+ * duplicate window. For a minute after an election, it also checks the sends to other topics whose
+ * {@linkplain ClientCompatibility#hasUniqueIds ids are unique}, because the previous master may
+ * have stored one without responding. Delayed and half messages are never treated as duplicates.
+ * Thread-safe.
  */
 public final class SendDeduplicator {
     /**
@@ -64,13 +61,8 @@ public final class SendDeduplicator {
     /** Whether another site may have written to the log since the election. Guarded by this. */
     private boolean mayHaveMirrored = true;
 
-    /**
-     * The start of a mastership.
-     *
-     * @param reused the hashes of the previous master's last ids that have been sent with other
-     *     content since
-     */
-    private record Election(long untilNs, long lastTimeMs, Set<Long> reused) {}
+    /** The start of a mastership. */
+    private record Election(long untilNs, long lastTimeMs) {}
 
     public SendDeduplicator(
             GroupView view, MasterQueries masterQueries, HostAddress storeHost, NodeClock clock) {
@@ -86,11 +78,7 @@ public final class SendDeduplicator {
      * node becomes master, before it writes.
      */
     public synchronized void elected(boolean isPrimarySite) {
-        election =
-                new Election(
-                        clock.monotonicNs() + WINDOW_NS,
-                        view.lastTimeMs(),
-                        ConcurrentHashMap.newKeySet());
+        election = new Election(clock.monotonicNs() + WINDOW_NS, view.lastTimeMs());
         mayHaveMirrored = !isPrimarySite;
         window = null;
     }
@@ -175,7 +163,9 @@ public final class SendDeduplicator {
     private @Nullable RemotingCommand firstResponse(
             RemotingCommand request, SendRequestHeader header) {
         Election last = election;
-        if (last == null || clock.monotonicNs() - last.untilNs >= 0) {
+        if (last == null
+                || clock.monotonicNs() - last.untilNs >= 0
+                || !ClientCompatibility.hasUniqueIds(request)) {
             return null;
         }
         TopicSettings topic = view.topic(header.topic());
@@ -187,21 +177,17 @@ public final class SendDeduplicator {
         long keyHash = KeyHash.of(topic.name(), key);
         Period period = new Period(last.lastTimeMs - AGE_MS_MAX, last.lastTimeMs);
         Copy first =
-                last.reused.contains(keyHash)
-                        ? null
-                        : copies.newest(
-                                topic,
-                                keyHash,
-                                period,
-                                stored -> StoredCopies.hasId(stored, key),
-                                _ -> true);
+                copies.newest(
+                        topic,
+                        keyHash,
+                        period,
+                        stored -> StoredCopies.hasId(stored, key),
+                        _ -> true);
         if (first == null) {
             return null;
         }
-        // One-way sends are never retried.
-        List<String> ids = request.isOneWay() ? List.of() : identicalIds(topic, first, messages);
+        List<String> ids = identicalIds(topic, first, messages);
         if (ids.size() < messages.size()) {
-            last.reused.add(keyHash);
             return null;
         }
         BitSet all = new BitSet();
