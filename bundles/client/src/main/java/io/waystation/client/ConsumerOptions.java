@@ -19,7 +19,7 @@ public final class ConsumerOptions {
     private boolean broadcasting;
     private @Nullable Path offsetFile;
     private boolean ordered;
-    private StartFrom startFrom = StartFrom.latest();
+    private StartFrom startFrom = StartFrom.CREATION;
     private int threads = 16;
     private int maxAttempts = 17;
     private int bufferBytes = 64 * MIB;
@@ -114,8 +114,9 @@ public final class ConsumerOptions {
     }
 
     /**
-     * Sets where to start in a queue for which the group has no committed offset; default: the
-     * latest offset.
+     * Sets where to start in a queue for which the group has no committed offset. By default, a
+     * group that an operator has created starts at its creation, and any other consumer at {@link
+     * StartFrom#latest}.
      */
     public ConsumerOptions startFrom(StartFrom start) {
         startFrom = start;

@@ -344,7 +344,7 @@ final class GroupQueues {
 
     private long firstOffset(MessageQueue queue) {
         StartTime since = laterStarts.getOrDefault(queue.topic(), started);
-        long first = await(calls.startOffset(options.group(), queue, options.startFrom(), since));
+        long first = await(calls.startOffset(options, queue, since));
         if (localOffsets != null) {
             localOffsets.put(queue, first);
         }

@@ -310,8 +310,7 @@ public final class PollingConsumer implements AutoCloseable {
             return;
         }
         StartTime since = Objects.requireNonNull(starts.get(cursor.queue.topic()));
-        long first =
-                await(calls.startOffset(options.group(), cursor.queue, options.startFrom(), since));
+        long first = await(calls.startOffset(options, cursor.queue, since));
         cursors.start(cursor, first, false);
         // Until the start offset is committed, the queue's next reader would skip to its end.
         commitAtNs = System.nanoTime();

@@ -4,6 +4,7 @@ import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
 import io.waystation.wire.ResponseCode;
 import io.waystation.wire.Serialization;
+import io.waystation.wire.WaystationRequestCode;
 import io.waystation.wire.body.BatchAck;
 import io.waystation.wire.body.MessageQueue;
 import io.waystation.wire.body.SubscriptionData;
@@ -11,6 +12,8 @@ import io.waystation.wire.header.PopResponseHeader;
 import io.waystation.wire.message.PopCheck;
 import io.waystation.wire.message.PropertyName;
 import io.waystation.wire.message.StoredMessage;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -69,9 +72,16 @@ final class PopCalls {
                                                 : FROM_LATEST)
                                 .add("expType", subscription.expressionType())
                                 .add("exp", subscription.expression())
-                                .add("order", false),
+                                .add("order", false)
+                                .addIfPresent(WaystationRequestCode.START_FIELD, startField()),
                 holdMs + core.options().callTimeoutMs(),
                 response -> decodePopResponse(response, source, subscription));
+    }
+
+    private @Nullable String startField() {
+        return options.startFrom().includesCreation()
+                ? Long.toString(WaystationRequestCode.START_AT_CREATION)
+                : null;
     }
 
     private List<PoppedMessage> decodePopResponse(

@@ -12,7 +12,7 @@ public final class PopOptions {
 
     private final String group;
     private final Map<String, SubscriptionData> subscriptions = new LinkedHashMap<>();
-    private StartFrom startFrom = StartFrom.latest();
+    private StartFrom startFrom = StartFrom.CREATION;
     private int invisibleMs = 60_000;
 
     private PopOptions(String group) {
@@ -54,8 +54,9 @@ public final class PopOptions {
     }
 
     /**
-     * Sets where the group starts in a queue that it has not read; default: the latest message. In
-     * a recently created topic, brokers always start at the first message.
+     * Sets where the group starts in a queue that it has not read. By default, a group that an
+     * operator has created starts at its creation, and any other at the latest message. In a
+     * recently created topic, brokers always start at the first message.
      *
      * @throws IllegalArgumentException for a timestamp, which POP does not support
      */

@@ -165,25 +165,39 @@ final class QueueCalls {
      * Fetches the offset at which a group starts in a queue for which it has no committed offset.
      */
     CompletableFuture<Long> startOffset(
-            String group, MessageQueue queue, StartFrom start, StartTime since) {
+            ConsumerOptions options, MessageQueue queue, StartTime since) {
+        StartFrom start = options.startFrom();
         if (start.isEarliest() || Names.isRetryTopic(queue.topic())) {
             return minOffset(queue);
         }
-        if (start.isBrokersChoice()) {
-            return offsetSince(queue, since)
-                    .thenCompose(latest ->
-                            query(queue, offsetQuery(group, queue, true))
-                                    .thenApply(offset -> offset.orElse(latest)));
+        if (start.timeMs() >= 0) {
+            return offsetAt(queue, start.timeMs());
         }
-        return start.timeMs() >= 0 ? offsetAt(queue, start.timeMs()) : offsetSince(queue, since);
+        RemotingCommand end = request(RequestCode.GET_MAX_OFFSET, queue);
+        // A broadcasting consumer would return to the creation whenever it loses its offsets.
+        if (start.includesCreation() && !options.isBroadcasting()) {
+            end.add(WaystationRequestCode.CREATION_OF_FIELD, options.group());
+        }
+        CompletableFuture<Long> latest = offsetSince(queue, end, since);
+        if (!start.isBrokersChoice()) {
+            return latest;
+        }
+        return latest.thenCompose(otherwise ->
+                query(queue, offsetQuery(options.group(), queue, true))
+                        .thenApply(offset -> offset.orElse(otherwise)));
     }
 
-    /** Fetches the offset of the first message that was stored after a consumer had started. */
-    private CompletableFuture<Long> offsetSince(MessageQueue queue, StartTime since) {
+    /**
+     * Fetches the offset of the first message that was stored after a consumer had started.
+     *
+     * @param end the request for the highest possible result
+     */
+    private CompletableFuture<Long> offsetSince(
+            MessageQueue queue, RemotingCommand end, StartTime since) {
         long requestNs = System.nanoTime();
         return read(
                         queue,
-                        request(RequestCode.GET_MAX_OFFSET, queue),
+                        end,
                         response -> {
                             // Only Waystation 1.1.0 and later report their time.
                             long nowMs =

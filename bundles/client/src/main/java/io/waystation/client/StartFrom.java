@@ -15,6 +15,9 @@ public final class StartFrom {
     private static final StartFrom BROKERS_CHOICE =
             new StartFrom("CONSUME_FROM_LAST_OFFSET", NO_TIME);
 
+    /** The default: like {@link #latest}, but no later than an operator's creation of the group. */
+    static final StartFrom CREATION = new StartFrom("CONSUME_FROM_LAST_OFFSET", NO_TIME);
+
     private final String wireName;
     private final long timeMs;
 
@@ -38,10 +41,16 @@ public final class StartFrom {
 
     /**
      * Starts where RocketMQ's clients start by default: at the oldest message if the broker
-     * considers the queue new, and otherwise like {@link #latest}.
+     * considers the queue new, and otherwise like {@link #latest}, but no later than the creation
+     * of a group that an operator has created.
      */
     public static StartFrom brokersChoice() {
         return BROKERS_CHOICE;
+    }
+
+    /** Returns whether it includes what was sent since an operator created the group. */
+    boolean includesCreation() {
+        return this == CREATION || this == BROKERS_CHOICE;
     }
 
     boolean isBrokersChoice() {

@@ -129,6 +129,12 @@ public final class WaystationRequestCode {
     /** The value of {@link #START_FIELD} for the time at which an operator created the group. */
     public static final long START_AT_CREATION = -1;
 
+    /**
+     * The field of a GET_MAX_OFFSET request that names a consumer group. If an operator has created
+     * that group, the response has the end that the queue had then.
+     */
+    public static final String CREATION_OF_FIELD = "waystationCreationOf";
+
     /** The field of a POP response with the number of messages that the filter has rejected. */
     public static final String FILTERED_FIELD = "waystationFiltered";
 

@@ -9,11 +9,16 @@ import io.waystation.broker.group.command.Refusal;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
 import io.waystation.wire.ResponseCode;
+import io.waystation.wire.body.ConsumerData;
+import io.waystation.wire.body.HeartbeatData;
+import io.waystation.wire.body.SubscriptionData;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -87,6 +92,78 @@ final class ReaderStartTest {
                         .add("isForce", false);
         assertCode(0, client.call(reset));
         assertEquals(1, startOfSecondQueue());
+    }
+
+    @Test
+    void aPullFromTheEndIsSentBackToTheCreationOfItsGroup() throws Exception {
+        createGroupAndSend();
+        assertCode(0, client.call(BrokerFixture.heartbeat("c", "g", "T", "*")));
+        assertCode(ResponseCode.QUERY_NOT_FOUND, client.call(query()));
+
+        RemotingCommand response = client.call(BrokerFixture.pull("g", "T", 1, 3));
+
+        assertCode(ResponseCode.PULL_RETRY_IMMEDIATELY, response);
+        assertEquals(2, response.requiredLong("nextBeginOffset"));
+        commitInFirstQueue();
+        assertEquals(2, startOfSecondQueue());
+    }
+
+    @Test
+    void aConsumerOfACreatedGroupCanStartEarlier() throws Exception {
+        createGroupAndSend();
+        assertCode(ResponseCode.QUERY_NOT_FOUND, client.call(query()));
+
+        assertEquals(
+                List.of("m", "after"),
+                BrokerFixture.bodies(client.call(BrokerFixture.pull("g", "T", 1, 1))));
+    }
+
+    @Test
+    void aConsumerOfACreatedGroupCanStartAtALaterTime() throws Exception {
+        createGroupAndSend();
+        ConsumerData timed =
+                new ConsumerData(
+                        "g",
+                        "CONSUME_PASSIVELY",
+                        "CLUSTERING",
+                        "CONSUME_FROM_TIMESTAMP",
+                        List.of(SubscriptionData.of("T", "*", "TAG", 1)));
+        byte[] heartbeat = new HeartbeatData("c", List.of(), List.of(timed)).encode();
+        assertCode(
+                0,
+                client.call(RemotingCommand.request(RequestCode.HEART_BEAT).withBody(heartbeat)));
+        assertCode(ResponseCode.QUERY_NOT_FOUND, client.call(query()));
+
+        assertCode(ResponseCode.PULL_NOT_FOUND, client.call(BrokerFixture.pull("g", "T", 1, 3)));
+    }
+
+    @Test
+    void aPopFromTheEndStartsAtTheCreationOfItsGroup() throws Exception {
+        createGroupAndSend();
+        RemotingCommand pop =
+                RemotingCommand.request(RequestCode.POP_MESSAGE)
+                        .add("consumerGroup", "g")
+                        .add("topic", "T")
+                        .add("queueId", -1)
+                        .add("maxMsgNums", 32)
+                        .add("invisibleTime", 60_000)
+                        .add("pollTime", 0)
+                        .add("bornTime", 0)
+                        .add("initMode", 1);
+
+        assertEquals(List.of("after"), BrokerFixture.bodies(client.call(pop)));
+    }
+
+    private void createGroupAndSend() throws Exception {
+        long lastSendMs = System.currentTimeMillis();
+        while (System.currentTimeMillis() == lastSendMs) {
+            Thread.onSpinWait();
+        }
+        RemotingCommand create =
+                RemotingCommand.request(RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP)
+                        .withBody("{\"groupName\":\"g\"}".getBytes(StandardCharsets.UTF_8));
+        assertCode(0, client.call(create));
+        assertCode(0, client.call(BrokerFixture.send("T", 1, "after", "")));
     }
 
     private void sendToBoth() throws Exception {

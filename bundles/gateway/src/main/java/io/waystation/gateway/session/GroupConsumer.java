@@ -36,7 +36,7 @@ record GroupConsumer(
         return session.run(
                 "receive",
                 () ->
-                        receives.receive(group, request, new GroupStart.Usual())
+                        receives.receive(group, request, new GroupStart.Creation())
                                 .thenApply(Received::deliveries));
     }
 

@@ -8,10 +8,14 @@ import io.waystation.client.ClientOptions;
 import io.waystation.client.ConsumerOptions;
 import io.waystation.client.Message;
 import io.waystation.client.PollingConsumer;
+import io.waystation.client.PopConsumer;
+import io.waystation.client.PopOptions;
 import io.waystation.client.Producer;
 import io.waystation.client.ProducerOptions;
 import io.waystation.client.SendReceipt;
+import io.waystation.client.StartFrom;
 import io.waystation.client.Waystation;
+import io.waystation.simulation.cluster.RawClient;
 import io.waystation.simulation.embedded.EmbeddedCluster;
 import io.waystation.simulation.embedded.EmbeddedCluster.Shape;
 import io.waystation.wire.body.TopicConfig;
@@ -22,18 +26,24 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** What applications rely on with default options, on three nodes with two broker groups. */
 @Execution(ExecutionMode.CONCURRENT)
 final class ClientBehaviourTest {
+    /** Held by a test that changes the master, or needs it to stay. */
+    private static final String MASTER = "ClientBehaviourTest.master";
+
     private static EmbeddedCluster cluster;
     private static Waystation client;
     private static Producer producer;
@@ -100,6 +110,49 @@ final class ClientBehaviourTest {
     }
 
     @Test
+    @ResourceLock(MASTER)
+    void aCreatedGroupStartsAtItsCreationUnlessItsConsumerChooses() throws Exception {
+        createTopic("aged", "g1");
+        // POP reads a queue that has lost no message from its start anyway.
+        try (RawClient raw = new RawClient(masterOf("g1"), 60_000)) {
+            for (int queue = 0; queue < 4; queue++) {
+                assertEquals(0, raw.sendToQueue("aged", queue, "purged").code());
+            }
+        }
+        Object positions = cluster.admin().get("/topics/aged/purge").path("positions");
+        cluster.admin().post("/topics/aged/purge", Map.of("positions", positions));
+        send("aged", 4, 8);
+        long lastSendMs = System.currentTimeMillis();
+        cluster.await("the next millisecond", () -> System.currentTimeMillis() > lastSendMs);
+        for (String group : List.of("aged-readers", "aged-pop", "aged-latest")) {
+            cluster.admin().post("/groups", Map.of("name", group));
+        }
+        Set<String> expected = new HashSet<>(send("aged", 8, 16));
+
+        try (PopConsumer pop = client.popConsumer(PopOptions.group("aged-pop").subscribe("aged"))) {
+            Set<String> popped = new HashSet<>();
+            cluster.await(
+                    "the popped messages",
+                    () -> {
+                        pop.pop(32, 100).forEach(each -> popped.add(each.message().text()));
+                        return popped.equals(expected);
+                    });
+        }
+        Set<String> pushed = consume("aged");
+        Set<String> latest = ConcurrentHashMap.newKeySet();
+        client.consumer(
+                ConsumerOptions.group("aged-latest")
+                        .subscribe("aged")
+                        .startFrom(StartFrom.latest()),
+                message -> latest.add(message.text()));
+        Set<String> later = send("aged", 16, 24);
+        expected.addAll(later);
+
+        cluster.await("all since the creation", () -> pushed.equals(expected));
+        cluster.await("only the later ones", () -> latest.equals(later));
+    }
+
+    @Test
     void aTimerIsCancelledByAMessageThatNamesIt() throws Exception {
         createTopic("timers", "g1");
         Set<String> received = consume("timers");
@@ -141,6 +194,7 @@ final class ClientBehaviourTest {
     }
 
     @Test
+    @ResourceLock(MASTER)
     void aDuplicateWindowHoldsUnderANewMaster() throws Exception {
         createTopic("payments", "g1");
         cluster.admin().post("/topics/payments", Map.of("duplicateWindowSeconds", 600));
@@ -172,6 +226,24 @@ final class ClientBehaviourTest {
                         client.admin().topics().contains(name)
                                 && client.puller("routes").queues(name).stream()
                                         .anyMatch(queue -> queue.brokerName().equals(group)));
+    }
+
+    /** Waits for it, because the routes can lag behind a hand-over. */
+    private static String masterOf(String group) throws Exception {
+        AtomicReference<String> master = new AtomicReference<>("");
+        cluster.await(
+                "the master of " + group,
+                () -> {
+                    master.set(
+                            client.admin()
+                                    .cluster()
+                                    .brokers()
+                                    .get(group)
+                                    .addresses()
+                                    .getOrDefault(0L, ""));
+                    return !master.get().isEmpty();
+                });
+        return master.get();
     }
 
     private static Set<String> consume(String topic) {

@@ -77,6 +77,22 @@ final class SessionTest {
     }
 
     @Test
+    void aGroupThatAnOperatorCreatedStartsAtItsCreation() throws Exception {
+        nodes.createTopic("T", 1);
+        client.send(message("T", "purged"));
+        Object positions = nodes.administrator().get("/topics/T/purge").path("positions");
+        nodes.administrator().post("/topics/T/purge", Map.of("positions", positions));
+        client.send(message("T", "before"));
+        long beforeMs = System.currentTimeMillis();
+        nodes.await("the next millisecond", () -> System.currentTimeMillis() > beforeMs);
+        nodes.createGroup("created", 16, false);
+        client.send(message("T", "after"));
+
+        assertEquals(List.of("after"), client.visible("created", "T"));
+        assertEquals(List.of(), client.visible("automatic", "T"));
+    }
+
+    @Test
     void waitingConsumerGetsTheMessageThatCreatesItsTopic() {
         assertEquals(
                 List.of(Gateways.GROUP),

@@ -1,10 +1,12 @@
 package io.waystation.system.protocol;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.waystation.system.BrokerTest;
 import io.waystation.system.ClientTest;
 import io.waystation.system.EachClient;
+import io.waystation.system.EachVersion;
 import io.waystation.system.OwnServer;
 import io.waystation.system.Reading;
 import io.waystation.system.client.ClientVersion;
@@ -18,6 +20,7 @@ import io.waystation.system.client.PushOptions.StartFrom;
 import io.waystation.system.client.QueueRef;
 import io.waystation.system.client.Received;
 import io.waystation.system.client.RocketClient;
+import io.waystation.system.server.ServerKind;
 import io.waystation.system.server.ServerSettings;
 
 import org.junit.jupiter.api.Nested;
@@ -122,6 +125,32 @@ final class ConsumeFromWhereTest {
             Producer producer = client.producer("P-" + group);
             Set<String> later = send(producer, topic, "later");
             assertConfiguredStartPositions(client, producer, List.of(old, later), second);
+        }
+
+        @EachVersion
+        @Tag("full")
+        @Tag("clients")
+        void aGroupThatAnOperatorCreatedStartsAtItsCreation(ClientVersion version) {
+            assumeTrue(ServerKind.chosen() == ServerKind.WAYSTATION, "RocketMQ starts at the end");
+            RocketClient client = connect(version);
+            Producer producer = client.producer("P-" + group);
+            expireFirstMessages(client, producer);
+            Set<String> old = send(producer, topic, "old");
+            awaitSecondAfterStoreTime(client, old);
+            for (String name : List.of(group + "-F", group + "-L", group + "-T")) {
+                mqadmin(client, "updateSubGroup", "-b", server().brokerAddress(), "-g", name);
+            }
+            Set<String> kept = send(producer, topic, "kept");
+            long second = awaitSecondAfterStoreTime(client, kept);
+
+            Queue<String> fromFirst = start(client, PushOptions.of(group + "-F", topic));
+            Queue<String> fromLast = start(client, last(group, topic));
+            Queue<String> fromTime = start(client, atTime(group, topic, second));
+            Set<String> newest = send(producer, topic, "newest");
+
+            assertReceives(union(old, kept, newest), fromFirst);
+            assertReceives(union(kept, newest), fromLast);
+            assertReceives(newest, fromTime);
         }
 
         private void assertConfiguredStartPositions(

@@ -116,6 +116,14 @@ public final class Newcomers {
         }
     }
 
+    /** Lowers the limit of the choice that the last answer has left to the client. */
+    public void limit(String group, long queue, long latestStart) {
+        Newcomer newcomer = find(group, queue);
+        if (newcomer != null && (int) queue < newcomer.starts.length()) {
+            newcomer.latestStarts.accumulateAndGet((int) queue, latestStart, Math::min);
+        }
+    }
+
     /** Notes a pull. Returns the group's start if the pull shows its choice, and otherwise -1. */
     public long pulled(String group, long queue, long offset) {
         Newcomer newcomer = find(group, queue);

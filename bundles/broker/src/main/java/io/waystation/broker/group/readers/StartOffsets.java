@@ -3,6 +3,7 @@ package io.waystation.broker.group.readers;
 import io.waystation.broker.group.command.CommandDispatcher;
 import io.waystation.broker.group.command.Refusal;
 import io.waystation.broker.group.feature.GroupFeature;
+import io.waystation.broker.group.format.ConsumerGroupSettings;
 import io.waystation.broker.group.format.Names;
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.metadata.Newcomers;
@@ -76,10 +77,28 @@ public final class StartOffsets implements GroupFeature {
     }
 
     /**
+     * Keeps a client that was just left to choose from skipping what was sent after an operator had
+     * created its group. May read from disk.
+     */
+    public void limitToCreation(String group, TopicSettings topic, int id) {
+        newcomers.limit(group, topic.queue(id), firstSinceCreation(group, view.queue(topic, id)));
+    }
+
+    /**
+     * Returns {@code Long.MAX_VALUE} for a group that no operator has created. May read from disk.
+     */
+    public long firstSinceCreation(String group, QueueIndex queue) {
+        ConsumerGroupSettings settings = view.group(group);
+        return settings == null || settings.createdAtMs() == 0
+                ? Long.MAX_VALUE
+                : queue.offsetAt(settings.createdAtMs());
+    }
+
+    /**
      * Records a pull's offset as the group's start, if the client was left to choose one.
      *
      * @return the offset from which the client is to pull. It is an earlier one if the choice would
-     *     skip messages that were sent after the group had become a reader
+     *     skip messages that were sent after the group had been created, or had become a reader
      */
     public long pulled(String group, TopicSettings topic, int id, long offset) {
         long chosen = Math.min(offset, view.queue(topic, id).nextOffset());

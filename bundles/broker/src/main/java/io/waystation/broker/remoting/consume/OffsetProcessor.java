@@ -87,9 +87,21 @@ public final class OffsetProcessor {
                         topic,
                         header.queueId(),
                         queue -> header.setZeroIfNotFound() && startsAtFirst(group, queue));
-        return start == StartOffsets.CLIENTS_CHOICE
-                ? unknown(request)
-                : request.response(ResponseCode.SUCCESS).add(OFFSET, start);
+        if (start != StartOffsets.CLIENTS_CHOICE) {
+            return request.response(ResponseCode.SUCCESS).add(OFFSET, start);
+        }
+        // Waystation's consumers ask for the creation themselves, because they commit their start
+        // before they pull.
+        if (!ClientCompatibility.isOwnConsumer(request) && !startsAtTime(group)) {
+            starts.limitToCreation(group, topic, header.queueId());
+        }
+        return unknown(request);
+    }
+
+    private boolean startsAtTime(String group) {
+        ConsumerSession session = sessions.consumers(group);
+        return session != null
+                && session.data().consumeFromWhere().equals("CONSUME_FROM_TIMESTAMP");
     }
 
     /**
@@ -180,10 +192,28 @@ public final class OffsetProcessor {
     }
 
     public void max(RemotingChannel channel, RemotingCommand request) {
-        channel.respond(
-                request.response(ResponseCode.SUCCESS)
-                        .add(OFFSET, queue(request).nextOffset())
-                        .add(WaystationRequestCode.TIME_FIELD, context.clock().wallMs()));
+        QueueIndex queue = queue(request);
+        String group = request.optionalText(WaystationRequestCode.CREATION_OF_FIELD);
+        if (group == null) {
+            channel.respond(end(request, queue.nextOffset()));
+            return;
+        }
+        context.read(
+                channel,
+                request,
+                () ->
+                        channel.respond(
+                                end(
+                                        request,
+                                        Math.min(
+                                                queue.nextOffset(),
+                                                starts.firstSinceCreation(group, queue)))));
+    }
+
+    private RemotingCommand end(RemotingCommand request, long offset) {
+        return request.response(ResponseCode.SUCCESS)
+                .add(OFFSET, offset)
+                .add(WaystationRequestCode.TIME_FIELD, context.clock().wallMs());
     }
 
     public void min(RemotingChannel channel, RemotingCommand request) {

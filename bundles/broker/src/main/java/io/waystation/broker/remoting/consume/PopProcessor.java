@@ -12,6 +12,7 @@ import io.waystation.broker.group.format.QueueKey;
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.pop.PopCommand;
 import io.waystation.broker.group.pop.PopCommands;
+import io.waystation.broker.limits.ClientCompatibility;
 import io.waystation.broker.rate.Permits;
 import io.waystation.broker.rate.PollPacer;
 import io.waystation.broker.remoting.BrokerContext;
@@ -144,10 +145,14 @@ public final class PopProcessor {
         admit(channel, new PendingPop(origin, wanted, filter, Permits.UNLIMITED));
     }
 
+    /** RocketMQ's clients cannot ask for the group's creation, so their default stands for it. */
     private static OptionalLong start(RemotingCommand request) {
-        return request.has(WaystationRequestCode.START_FIELD)
-                ? OptionalLong.of(request.requiredLong(WaystationRequestCode.START_FIELD))
-                : OptionalLong.empty();
+        if (request.has(WaystationRequestCode.START_FIELD)) {
+            return OptionalLong.of(request.requiredLong(WaystationRequestCode.START_FIELD));
+        }
+        return ClientCompatibility.isOwnClient(request)
+                ? OptionalLong.empty()
+                : OptionalLong.of(WaystationRequestCode.START_AT_CREATION);
     }
 
     private static @Nullable PopHolder holder(RemotingCommand request) {

@@ -2,10 +2,13 @@ package io.waystation.spi.protocol.topic;
 
 /** Where a consumer group starts in a topic that it has never read. */
 public sealed interface GroupStart {
-    /** The end of each queue, unless the queue is young. RocketMQ's consumers start there. */
+    /** The end of each queue, unless the queue is young. */
     record Usual() implements GroupStart {}
 
-    /** Like {@link Usual}, but no later than the creation of a group that an operator created. */
+    /**
+     * Like {@link Usual}, but no later than the creation of a group that an operator created. It is
+     * the default of every protocol.
+     */
     record Creation() implements GroupStart {}
 
     /**

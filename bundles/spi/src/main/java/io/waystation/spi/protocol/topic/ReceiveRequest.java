@@ -1,8 +1,8 @@
 package io.waystation.spi.protocol.topic;
 
 /**
- * A request for messages from one broker group. A new consumer group starts at the end of each
- * queue, unless the queue is young.
+ * A request for messages from one broker group. By default, a new consumer group starts at its
+ * {@linkplain GroupStart.Creation creation}.
  *
  * @param queueId a queue of the topic, or {@link #ANY_QUEUE}
  * @param filter the filter expression; {@code *} as a tag filter selects all messages
