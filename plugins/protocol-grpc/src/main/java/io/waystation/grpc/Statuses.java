@@ -44,7 +44,7 @@ final class Statuses {
             case FORBIDDEN -> Code.FORBIDDEN;
             case INVALID, ALREADY_ENDED -> Code.BAD_REQUEST;
             case TOO_LARGE -> Code.MESSAGE_BODY_TOO_LARGE;
-            case FILTER_INVALID -> Code.ILLEGAL_FILTER_EXPRESSION;
+            case FILTER_INVALID, FILTER_CONFLICT -> Code.ILLEGAL_FILTER_EXPRESSION;
             case TOPIC_UNKNOWN -> Code.TOPIC_NOT_FOUND;
             case GROUP_UNKNOWN -> Code.CONSUMER_GROUP_NOT_FOUND;
             case RECEIPT_INVALID -> Code.INVALID_RECEIPT_HANDLE;

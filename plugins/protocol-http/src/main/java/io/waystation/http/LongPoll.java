@@ -68,7 +68,7 @@ final class LongPoll {
         if (groups.size() > 1) {
             waitMs = turn < groups.size() ? 0 : Math.min(waitMs, WAIT_PER_GROUP_MS);
         }
-        consumer.receive(
+        consumer.receiveKeepingFilter(
                         new ReceiveRequest(
                                 wanted.topic(),
                                 groups.get(turn++ % groups.size()),

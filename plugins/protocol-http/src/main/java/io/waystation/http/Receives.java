@@ -5,6 +5,7 @@ import static io.waystation.http.Operations.MS_PER_S;
 import static io.waystation.http.Operations.TIMEOUT_MS;
 
 import io.waystation.spi.protocol.ClientSession;
+import io.waystation.spi.protocol.ProtocolException;
 import io.waystation.spi.protocol.topic.GroupStart;
 import io.waystation.spi.protocol.topic.ReceiveRequest;
 import io.waystation.spi.protocol.topic.ReceiveRequest.FilterType;
@@ -16,6 +17,7 @@ import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
@@ -52,10 +54,37 @@ record Receives(
                         request.takeNumber("waitSeconds", 0, 0, WAIT_SECONDS_MAX) * MS_PER_S,
                         "");
         GroupStart start = start(request.take("from", "creation"));
-        request.requireNoOther("max, waitSeconds, invisibleSeconds, from, tags and sql");
-        return session.route(topic, TIMEOUT_MS)
+        boolean changesFilter = changesFilter(request.take("changeFilter", "false"));
+        request.requireNoOther(
+                "max, waitSeconds, invisibleSeconds, from, tags, sql and changeFilter");
+        CompletionStage<?> filtered =
+                changesFilter
+                        ? consumer.changeFilter(wanted, TIMEOUT_MS)
+                        : CompletableFuture.allOf();
+        return filtered.thenCompose(_ -> session.route(topic, TIMEOUT_MS))
                 .thenCompose(route -> new LongPoll(consumer, wanted, start, route, isEnding).run())
+                .exceptionallyCompose(Receives::withAdvice)
                 .thenApply(this::deliver);
+    }
+
+    private static boolean changesFilter(String text) {
+        return switch (text) {
+            case "true" -> true;
+            case "false" -> false;
+            default -> throw Request.invalid("changeFilter must be true or false");
+        };
+    }
+
+    private static CompletionStage<Received> withAdvice(Throwable failure) {
+        if (Response.unwrap(failure) instanceof ProtocolException known
+                && known.reason() == ProtocolException.Reason.FILTER_CONFLICT) {
+            throw new ProtocolException(
+                    known.reason(),
+                    known.getMessage()
+                            + "; correct the filter, or add changeFilter=true to skip what it"
+                            + " rejects");
+        }
+        return CompletableFuture.failedFuture(failure);
     }
 
     private static GroupStart start(String from) {

@@ -90,6 +90,7 @@ record Response(HttpResponseStatus status, byte[] json, Runnable onLost) {
             case UNAUTHENTICATED -> HttpResponseStatus.UNAUTHORIZED;
             case FORBIDDEN -> HttpResponseStatus.FORBIDDEN;
             case TOPIC_UNKNOWN, GROUP_UNKNOWN -> HttpResponseStatus.NOT_FOUND;
+            case FILTER_CONFLICT -> HttpResponseStatus.CONFLICT;
             case RECEIPT_INVALID, ALREADY_ENDED -> HttpResponseStatus.GONE;
             case TOO_LARGE -> HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE;
             case RATE_LIMITED -> HttpResponseStatus.TOO_MANY_REQUESTS;

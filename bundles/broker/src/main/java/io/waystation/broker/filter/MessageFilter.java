@@ -49,12 +49,13 @@ public interface MessageFilter extends IntPredicate {
     }
 
     /**
-     * Creates the filter for a request that carries its own expression; see {@link
-     * #of(SubscriptionData)}.
+     * Returns the subscription of a request that carries its own expression.
+     *
+     * @throws WireException with {@code SUBSCRIPTION_PARSE_FAILED} if it has no tags or too many
      */
-    static MessageFilter of(String topic, String expressionType, String expression) {
+    static SubscriptionData parse(String topic, String expressionType, String expression) {
         try {
-            return of(SubscriptionData.of(topic, expression, expressionType, 0));
+            return SubscriptionData.of(topic, expression, expressionType, 0);
         } catch (BodyException e) {
             throw new WireException(
                     ResponseCode.SUBSCRIPTION_PARSE_FAILED, String.valueOf(e.getMessage()));

@@ -271,7 +271,8 @@ public final class GroupEngine {
                                 commands,
                                 starts,
                                 listeners.pops()::onPopExpired,
-                                isEverySiteAtLevel4));
+                                isEverySiteAtLevel4,
+                                levels::isAtLevel7));
         deadLetters =
                 new DeadLetterLog(store, overlay, pipeline, offsets, isEverySiteAtLevel4, commands);
         skips =

@@ -33,6 +33,13 @@ record SiteLevels(NodeEnvironment environment, SiteGate site, GroupState state, 
                         : !state.readers().listedTopics().isEmpty());
     }
 
+    boolean isAtLevel7() {
+        return environment.features().isEnabled(FeatureLevel.V7)
+                && (isPeerKnown()
+                        ? site.fence().peerSupports(FeatureLevel.V7)
+                        : state.filters().size() > 0);
+    }
+
     private boolean isPeerKnown() {
         return site.fence().peerSupports(FeatureLevel.V1);
     }

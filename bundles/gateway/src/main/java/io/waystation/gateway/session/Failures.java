@@ -32,6 +32,7 @@ final class Failures {
                             ResponseCode.REQUEST_CODE_NOT_SUPPORTED ->
                             Reason.INVALID;
                     case ResponseCode.SUBSCRIPTION_PARSE_FAILED -> Reason.FILTER_INVALID;
+                    case ResponseCode.SUBSCRIPTION_NOT_LATEST -> Reason.FILTER_CONFLICT;
                     case ResponseCode.TOPIC_NOT_EXIST -> Reason.TOPIC_UNKNOWN;
                     case ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST -> Reason.GROUP_UNKNOWN;
                     case ResponseCode.NO_MESSAGE -> Reason.RECEIPT_INVALID;

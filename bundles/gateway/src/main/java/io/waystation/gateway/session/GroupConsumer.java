@@ -36,13 +36,30 @@ record GroupConsumer(
         return session.run(
                 "receive",
                 () ->
-                        receives.receive(group, request, new GroupStart.Creation())
+                        receives.receive(group, request, new GroupStart.Creation(), false)
                                 .thenApply(Received::deliveries));
     }
 
     @Override
     public CompletionStage<Received> receive(ReceiveRequest request, GroupStart start) {
-        return session.run("receive", () -> receives.receive(group, request, start));
+        return session.run("receive", () -> receives.receive(group, request, start, false));
+    }
+
+    @Override
+    public CompletionStage<Received> receiveKeepingFilter(
+            ReceiveRequest request, GroupStart start) {
+        return session.run("receive", () -> receives.receive(group, request, start, true));
+    }
+
+    @Override
+    public CompletionStage<Void> changeFilter(ReceiveRequest request, long timeoutMs) {
+        long deadlineNs = MasterCall.deadlineNs(timeoutMs);
+        GroupFilter filter = new GroupFilter(links, group, request);
+        return session.run(
+                "change_filter",
+                () ->
+                        receives.policy(group, request.topic(), deadlineNs)
+                                .thenCompose(_ -> filter.change(deadlineNs)));
     }
 
     @Override

@@ -14,6 +14,7 @@ import io.waystation.wire.ResponseCode;
 import io.waystation.wire.WaystationRequestCode;
 import io.waystation.wire.body.SubscriptionData;
 import io.waystation.wire.body.SubscriptionGroupConfig;
+import io.waystation.wire.header.FilterRule;
 import io.waystation.wire.header.RouteRequestHeader;
 
 import org.jspecify.annotations.Nullable;
@@ -113,14 +114,15 @@ final class Receives {
         return policy;
     }
 
-    CompletableFuture<Received> receive(String group, ReceiveRequest request, GroupStart start) {
+    CompletableFuture<Received> receive(
+            String group, ReceiveRequest request, GroupStart start, boolean keepsFilter) {
         if (request.invisibleMs() != ReceiveRequest.RENEWED) {
             checkInvisibleTime(request.invisibleMs(), 1);
         }
         if (isDraining) {
             return CompletableFuture.completedFuture(new Received(List.of(), 0));
         }
-        Receive receive = new Receive(group, request, start);
+        Receive receive = new Receive(group, request, start, keepsFilter);
         CompletableFuture<GroupPolicy> policy = policy(group, request.topic(), receive.deadlineNs);
         waiting.add(receive);
         policy.thenCompose(receive::poll).whenComplete(receive::finish);
@@ -147,10 +149,12 @@ final class Receives {
         private @Nullable MasterLink link;
         private long responseId;
         private final GroupStart start;
+        private final boolean keepsFilter;
         private long skipped;
 
-        Receive(String group, ReceiveRequest request, GroupStart start) {
+        Receive(String group, ReceiveRequest request, GroupStart start, boolean keepsFilter) {
             this.start = start;
+            this.keepsFilter = keepsFilter;
             this.group = group;
             this.request = request;
             brokerGroup = Failures.brokerGroup(request.brokerGroup());
@@ -193,19 +197,33 @@ final class Receives {
             }
             link = links.to(brokerGroup);
             return link.call(() -> command(policy, subscription), deadlineNs)
-                    .thenApply(response -> {
-                        try {
-                            skipped +=
-                                    response.optionalLong(WaystationRequestCode.FILTERED_FIELD, 0);
-                            return switch (response.code()) {
-                                case ResponseCode.SUCCESS -> deliveries(response, subscription);
-                                case ResponseCode.POLLING_TIMEOUT -> List.of();
-                                default -> throw Failures.of(response);
-                            };
-                        } finally {
-                            response.release();
-                        }
-                    });
+                    .thenCompose(response -> read(response, subscription));
+        }
+
+        private CompletableFuture<List<TopicDelivery>> read(
+                RemotingCommand response, SubscriptionData subscription) {
+            try {
+                skipped += response.optionalLong(WaystationRequestCode.FILTERED_FIELD, 0);
+                return switch (response.code()) {
+                    case ResponseCode.SUCCESS ->
+                            CompletableFuture.completedFuture(deliveries(response, subscription));
+                    case ResponseCode.POLLING_TIMEOUT ->
+                            CompletableFuture.completedFuture(List.of());
+                    case ResponseCode.SUBSCRIPTION_NOT_EXIST -> adoptFilter();
+                    default -> throw Failures.of(response);
+                };
+            } finally {
+                response.release();
+            }
+        }
+
+        /** Always fails, and unless the filter is refused, in a way that repeats the request. */
+        private CompletableFuture<List<TopicDelivery>> adoptFilter() {
+            ProtocolException repeat =
+                    new ProtocolException(Reason.UNAVAILABLE, "the filter is still being stored");
+            return new GroupFilter(links, group, request)
+                    .adopt()
+                    .thenCompose(_ -> CompletableFuture.failedFuture(repeat));
         }
 
         private RemotingCommand command(GroupPolicy policy, SubscriptionData subscription) {
@@ -239,6 +257,9 @@ final class Receives {
                                 WaystationRequestCode.START_AT_CREATION);
                 case GroupStart.At at ->
                         pop.add(WaystationRequestCode.START_FIELD, Math.max(0, at.timeMs()));
+            }
+            if (keepsFilter) {
+                pop.add(FilterRule.FIELD, FilterRule.KEEP.name());
             }
             if (isRenewed()) {
                 responseId = holder.mark(pop, attempt, policy.isOrdered());
@@ -285,7 +306,8 @@ final class Receives {
             if (thrown != null) {
                 ProtocolException failure = Failures.of(thrown);
                 if (failure.reason() == Reason.FORBIDDEN
-                        || failure.reason() == Reason.FILTER_INVALID) {
+                        || failure.reason() == Reason.FILTER_INVALID
+                        || failure.reason() == Reason.FILTER_CONFLICT) {
                     links.membership().unsubscribe(group, request.topic());
                 }
                 result.completeExceptionally(failure);

@@ -117,6 +117,15 @@ final class Routes {
         return all;
     }
 
+    /** Returns the groups that have a master from which a topic can be read. */
+    List<GroupName> readableGroups(String topic) {
+        return registry.queues(topic).entrySet().stream()
+                .filter(each -> (each.getValue().permissions() & QueueData.PERM_READ) != 0)
+                .map(Map.Entry::getKey)
+                .filter(group -> master(group) != null)
+                .toList();
+    }
+
     /** Returns a group that has the topic and, if possible, a master. */
     GroupName anyGroup(String topic) {
         List<GroupName> groups = List.copyOf(require(topic).keySet());

@@ -73,6 +73,9 @@ public final class EntryKind {
      */
     public static final int HOLE = 17;
 
+    /** The filter with which a consumer group pops from a topic. Requires feature level 7. */
+    public static final int POP_FILTER = 18;
+
     /**
      * Changes to JMS destinations, messages, connections and transactions. Requires feature level
      * 2.

@@ -37,7 +37,9 @@ public final class ProtocolException extends RuntimeException {
         /** No master accepted the call in time. Retry. */
         UNAVAILABLE,
         /** The call may have taken effect. A retry can repeat that effect. */
-        IN_DOUBT
+        IN_DOUBT,
+        /** The consumer group reads the topic with another filter. */
+        FILTER_CONFLICT
     }
 
     private final Reason reason;

@@ -14,6 +14,7 @@ import io.waystation.client.Waystation;
 import io.waystation.http.HttpProtocol;
 import io.waystation.simulation.gateway.Gateways;
 import io.waystation.spi.route.TopicRoute;
+import io.waystation.wire.body.TopicConfig;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -137,7 +138,7 @@ final class HttpLossTest {
     }
 
     @Test
-    void aMistypedFilterIsCountedAndNamesTheTimeToResetTo() throws Exception {
+    void aChangedFilterIsCountedAndNamesTheTimeToResetTo() throws Exception {
         create("tagged");
         assertEquals(List.of(), drain("tagged", "typist", "&tags=paid"));
         Instant first = Instant.now();
@@ -146,7 +147,8 @@ final class HttpLossTest {
         }
         Instant last = Instant.now();
 
-        JsonNode response = http.post("/topics/tagged/groups/typist/receive?tags=piad");
+        JsonNode response =
+                http.post("/topics/tagged/groups/typist/receive?tags=piad&changeFilter=true");
         assertEquals("{\"messages\":[],\"skipped\":20}", response.toString());
         assertEquals(
                 20, node.administrator().get("/groups/typist/summary").path("skipped").asInt());
@@ -156,6 +158,44 @@ final class HttpLossTest {
         assertTrue(
                 resetTo.isAfter(first.minusSeconds(1)) && !resetTo.isAfter(last),
                 resetTo::toString);
+    }
+
+    /** A receive ends at the first broker group that has a message. */
+    @Test
+    void aFilterHoldsInBrokerGroupsThatNoReceiveHasReached() throws Exception {
+        create("kept");
+        for (int i = 0; i < 20; i++) {
+            http.post("/topics/kept/messages?tag=paid", "m");
+        }
+        String receive = "/topics/kept/groups/keeper/receive?invisibleSeconds=3600&tags=";
+
+        assertEquals(1, http.post(receive + "paid").path("messages").size());
+        for (int i = 0; i < 20; i++) {
+            assertEquals("409 FILTER_CONFLICT", http.call("POST", receive + "piad", "").error());
+        }
+        assertEquals(1, http.post(receive + "*&changeFilter=true").path("messages").size());
+        assertEquals(18, drain("kept", "keeper", "").size());
+    }
+
+    @Test
+    void anAddedBrokerGroupTakesTheFilterThatTheOthersHave() throws Exception {
+        createInOneGroup("grown");
+        drain("grown", "grower", "&tags=paid");
+        try (Waystation client = Waystation.connect(ClientOptions.of(node.nameServer()))) {
+            client.admin().putTopic(new TopicConfig("grown", 1, 1, 6, false), Set.of("g2"));
+        }
+        node.await("the routes", () -> node.routes().queues("grown").size() == 2);
+        for (int i = 0; i < 20; i++) {
+            http.post("/topics/grown/messages?tag=paid", "m");
+        }
+
+        for (int i = 0; i < 20; i++) {
+            assertEquals(
+                    409,
+                    http.call("POST", "/topics/grown/groups/grower/receive?tags=piad", "")
+                            .status());
+        }
+        assertEquals(20, drain("grown", "grower", "&tags=paid").size());
     }
 
     @Test

@@ -257,6 +257,29 @@ final class HttpQueueTest {
         assertEquals(http.post(send, "m").path("id"), http.post(send, "m").path("id"));
     }
 
+    @Test
+    void aGroupKeepsItsFilterUntilARequestChangesIt() throws Exception {
+        node.createTopic("tagged", 1);
+        String receive = "/topics/tagged/groups/typist/receive?";
+        http.post(receive + "tags=paid%7C%7Csent");
+        for (String tag : List.of("paid", "new", "paid")) {
+            http.post("/topics/tagged/messages?tag=" + tag, tag);
+        }
+
+        for (String other :
+                List.of("tags=piad", "max=1", "sql=a%3D1", "tags=new&changeFilter=false")) {
+            assertEquals("409 FILTER_CONFLICT", http.call("POST", receive + other, "").error());
+        }
+        assertEquals("400 INVALID", http.call("POST", receive + "changeFilter=1", "").error());
+        assertEquals(
+                List.of("paid"),
+                http.post(receive + "tags=sent+%7C%7C+paid").findValuesAsText("body"));
+        assertEquals(
+                List.of("new"),
+                http.post(receive + "tags=new&changeFilter=true").findValuesAsText("body"));
+        assertEquals(1, http.post(receive + "tags=new").path("skipped").asInt());
+    }
+
     /** Each route's error for an unknown parameter lists the parameters that it has. */
     @Test
     void theDescriptionHasTheParametersOfEachRoute() throws Exception {

@@ -74,6 +74,9 @@ public final class StateKeys {
      */
     public static final byte REQUEST_MODE = 'v';
 
+    /** Prefix of {@link PopFilter}s. Key: group, 0, int64 topic number. Value: the entry's body. */
+    public static final byte POP_FILTER = 'f';
+
     /**
      * Prefix of scheduled messages. Key: int64 due time, int64 position of the {@code TIMER} entry.
      * Value: int32 body length, int64 hash of the message's first key (0 if it has none).

@@ -2,6 +2,7 @@ package io.waystation.broker.group.pop;
 
 import io.waystation.broker.group.command.Completion;
 import io.waystation.broker.group.command.Reply;
+import io.waystation.broker.group.format.PopFilter;
 import io.waystation.broker.group.format.PopReceipt;
 import io.waystation.broker.group.format.QueueKey;
 import io.waystation.broker.group.format.RequestMode;
@@ -49,4 +50,10 @@ public interface PopCommands {
 
     /** Sets whether a consumer group consumes a topic by pull or by POP. */
     void putRequestMode(RequestMode mode, Completion completion);
+
+    /** Returns whether the feature level permits {@link #putFilter}. */
+    boolean storesFilters();
+
+    /** Sets or replaces the filter of a consumer group for a topic. */
+    void putFilter(PopFilter filter, Completion completion);
 }

@@ -81,6 +81,7 @@ public final class PopReader {
      * @param expired called for each expired delivery whose message the host must move to a retry
      *     or dead-letter topic, or drop
      * @param isEverySiteAtLevel4 whether deliveries may be stored with their holders
+     * @param isEverySiteAtLevel7 whether filters may be stored; thread-safe
      */
     public record Context(
             NodeClock clock,
@@ -88,7 +89,8 @@ public final class PopReader {
             CommandDispatcher dispatcher,
             StartOffsets starts,
             Consumer<PopExpired> expired,
-            BooleanSupplier isEverySiteAtLevel4) {}
+            BooleanSupplier isEverySiteAtLevel4,
+            BooleanSupplier isEverySiteAtLevel7) {}
 
     void pop(PopCommand command) {
         if (command.parameters().isOrdered()) {

@@ -7,6 +7,7 @@ import io.waystation.broker.group.command.Refusal;
 import io.waystation.broker.group.command.Reply;
 import io.waystation.broker.group.feature.GroupFeature;
 import io.waystation.broker.group.format.PopDelivery;
+import io.waystation.broker.group.format.PopFilter;
 import io.waystation.broker.group.format.PopReceipt;
 import io.waystation.broker.group.format.QueueKey;
 import io.waystation.broker.group.format.RequestMode;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -54,6 +56,7 @@ public final class PopService implements PopCommands, GroupFeature {
     private final NodeClock clock;
     private final CommandDispatcher dispatcher;
     private final Consumer<PopExpired> expired;
+    private final BooleanSupplier isEverySiteAtLevel7;
     private final PopState state;
     private final PopReader reader;
     private final PopWriter writer;
@@ -74,6 +77,7 @@ public final class PopService implements PopCommands, GroupFeature {
         this.clock = context.clock();
         this.dispatcher = context.dispatcher();
         this.expired = context.expired();
+        this.isEverySiteAtLevel7 = context.isEverySiteAtLevel7();
         this.state = state.pops();
         holders = new PopHolders(clock, context.isEverySiteAtLevel4());
         acknowledgements =
@@ -139,6 +143,16 @@ public final class PopService implements PopCommands, GroupFeature {
     @Override
     public void putRequestMode(RequestMode mode, Completion completion) {
         dispatcher.post(() -> writer.putMode(mode, completion), completion);
+    }
+
+    @Override
+    public boolean storesFilters() {
+        return isEverySiteAtLevel7.getAsBoolean();
+    }
+
+    @Override
+    public void putFilter(PopFilter filter, Completion completion) {
+        dispatcher.post(() -> writer.putFilter(filter, completion), completion);
     }
 
     // The engine calls the public methods below on the group's executor.

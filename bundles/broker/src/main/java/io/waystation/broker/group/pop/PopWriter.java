@@ -8,6 +8,7 @@ import io.waystation.broker.group.command.Reply;
 import io.waystation.broker.group.format.EntryCodec;
 import io.waystation.broker.group.format.PopCodec;
 import io.waystation.broker.group.format.PopDelivery;
+import io.waystation.broker.group.format.PopFilter;
 import io.waystation.broker.group.format.PopReceipt;
 import io.waystation.broker.group.format.QueueKey;
 import io.waystation.broker.group.format.RequestMode;
@@ -191,6 +192,13 @@ final class PopWriter {
         BatchBuilder batch = pipeline.open(length);
         PopCodec.putMode(
                 batch.beginEntry(EntryKind.REQUEST_MODE, EntryCodec.VERSION, length), mode);
+        batch.endEntry();
+        pipeline.complete(completion);
+    }
+
+    void putFilter(PopFilter filter, Completion completion) {
+        BatchBuilder batch = pipeline.open(filter.length());
+        filter.encode(batch.beginEntry(EntryKind.POP_FILTER, EntryCodec.VERSION, filter.length()));
         batch.endEntry();
         pipeline.complete(completion);
     }

@@ -46,6 +46,7 @@ public final class GroupState {
      */
     private static final Set<Integer> LATER_KINDS =
             Set.of(
+                    EntryKind.POP_FILTER,
                     EntryKind.JMS_STATE,
                     EntryKind.JMS_PAYLOAD,
                     EntryKind.DELETION,
@@ -67,6 +68,7 @@ public final class GroupState {
     private final GroupsByTopic groupsByTopic = new GroupsByTopic();
     private final Map<QueueKey, String> locks = new ConcurrentHashMap<>();
     private final PopState pops = new PopState(this::putOffset);
+    private final FilterState filters = new FilterState();
     private final DeletionState deletions = new DeletionState();
     private final ReaderState readers = new ReaderState();
     private final List<TopicSettings> topicsChanged = new ArrayList<>();
@@ -118,6 +120,7 @@ public final class GroupState {
                                 StateKeys.queueKey(key),
                                 new String(value, StandardCharsets.UTF_8)));
         pops.load(table);
+        filters.load(table);
         deletions.load(table);
         readers.load(table);
         byte[] number = table.get(StateKeys.LAST_TOPIC_NUMBER);
@@ -202,6 +205,10 @@ public final class GroupState {
 
     public PopState pops() {
         return pops;
+    }
+
+    public FilterState filters() {
+        return filters;
     }
 
     public int lastTopicNumber() {
@@ -290,6 +297,7 @@ public final class GroupState {
                     EntryKind.POP_INVISIBLE,
                     EntryKind.REQUEST_MODE ->
                     pops.apply(entry.kind(), entry.body(), changes);
+            case EntryKind.POP_FILTER -> filters.apply(entry.body(), changes);
             case EntryKind.TIMER,
                     EntryKind.TIMER_END,
                     EntryKind.HALF,
@@ -317,6 +325,7 @@ public final class GroupState {
         if (isDeleted) {
             topics.remove(topic.name());
             topicsByNumber.remove(topic.number());
+            filters.removeIf(filter -> filter.topic() == topic.number(), changes);
             changes.delete(key);
             topicsDeleted.add(topic);
             return;
@@ -348,6 +357,7 @@ public final class GroupState {
             groups.remove(group.name());
             changes.delete(key);
             pops.groupDeleted(group.name(), changes);
+            filters.removeIf(filter -> filter.group().equals(group.name()), changes);
         } else {
             groups.put(group.name(), group);
             changes.put(key, value);

@@ -90,6 +90,10 @@ public final class GroupView {
         return state.pops().mode(group, topic);
     }
 
+    public FilterState filters() {
+        return state.filters();
+    }
+
     /** Returns the request modes of a consumer group, by topic. */
     public List<RequestMode> requestModes(String group) {
         return state.pops().modes(group);

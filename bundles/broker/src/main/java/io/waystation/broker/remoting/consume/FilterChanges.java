@@ -1,83 +1,147 @@
 package io.waystation.broker.remoting.consume;
 
+import io.waystation.broker.group.command.Completion;
+import io.waystation.broker.group.command.Refusal;
+import io.waystation.broker.group.format.KeyHash;
 import io.waystation.broker.group.format.Names;
+import io.waystation.broker.group.format.PopFilter;
 import io.waystation.broker.group.format.TopicSettings;
+import io.waystation.broker.group.pop.PopCommand;
+import io.waystation.broker.group.pop.PopCommands;
 import io.waystation.broker.remoting.BrokerContext;
+import io.waystation.broker.remoting.Refusals;
 import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.alarm.ReplicaAlarms;
 import io.waystation.spi.store.QueueIndex;
+import io.waystation.wire.RemotingCommand;
+import io.waystation.wire.ResponseCode;
+import io.waystation.wire.WireException;
+import io.waystation.wire.body.SubscriptionData;
+import io.waystation.wire.header.FilterRule;
 import io.waystation.wire.message.StoredMessage;
 import io.waystation.wire.net.RemotingChannel;
 
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Map;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /**
- * Reports when a consumer group's POP request has another filter than the one before. Each such
- * request names its own filter, so a single mistyped one can skip the group's whole backlog.
+ * Keeps the filter of each consumer group that pops, and reports its changes (decision 0118). Each
+ * request names its own filter, so a single mistyped one could skip the group's whole backlog.
  * Thread-safe.
  */
 final class FilterChanges {
     private static final String ALARM = "FILTER_CHANGED";
     private static final long ALARM_MS = TimeUnit.HOURS.toMillis(1);
 
-    /** At this number, all filters are forgotten and learned again. */
-    private static final int READERS_MAX = 100_000;
+    /** Further consumer groups and topics get no stored filter. */
+    private static final int FILTERS_MAX = 100_000;
+
+    /** The group's next request stores a filter that was refused. */
+    private static final Completion UNANSWERED =
+            new Completion() {
+                @Override
+                public void committed() {}
+
+                @Override
+                public void refused(Refusal refusal) {}
+            };
 
     private final BrokerContext context;
+    private final PopCommands commands;
     private final ReplicaAlarms alarms;
-    private final Map<Reader, Known> filters = new ConcurrentHashMap<>();
 
-    private record Reader(String group, int topic) {}
+    /** By consumer group. A further change does not replace its alarm, whose time is earlier. */
+    private final Map<String, Long> quietUntilMs = new ConcurrentHashMap<>();
 
-    /**
-     * A reader's latest filter.
-     *
-     * @param text its beginning, for the alarm
-     * @param quietUntilMs a further change does not replace the alarm, whose time is earlier
-     */
-    private record Known(int hash, String text, long quietUntilMs) {}
-
-    FilterChanges(BrokerContext context, ReplicaAlarms alarms) {
+    FilterChanges(BrokerContext context, PopCommands commands, ReplicaAlarms alarms) {
         this.context = context;
+        this.commands = commands;
         this.alarms = alarms;
     }
 
-    /** Notes a request's filter. Call it before the request moves the group's offsets. */
-    void observe(String group, TopicSettings topic, String filter, RemotingChannel client) {
-        Reader reader = new Reader(group, topic.number());
-        Known before = filters.get(reader);
-        if (before != null && before.hash == filter.hashCode()) {
+    /**
+     * Applies a request's {@link FilterRule}. Call it before the request moves the group's offsets.
+     *
+     * @return false if the request asks for no messages; this method then responds to it
+     * @throws WireException if the rule refuses the request
+     */
+    boolean admit(
+            RemotingChannel client,
+            RemotingCommand request,
+            PopCommand.Parameters wanted,
+            TopicSettings topic,
+            SubscriptionData subscription) {
+        FilterRule rule = FilterRule.of(request);
+        boolean receives = wanted.messagesMax() > 0;
+        PopFilter filter = filterOf(wanted.group(), topic, subscription);
+        PopFilter stored = context.view().filters().of(wanted.group(), topic.number());
+        Completion done = receives ? UNANSWERED : Refusals.responder(client, request);
+        if (stored != null && stored.fingerprint() != filter.fingerprint()) {
+            if (rule == FilterRule.KEEP || rule == FilterRule.ADOPT) {
+                throw new WireException(
+                        ResponseCode.SUBSCRIPTION_NOT_LATEST,
+                        "consumer group %s reads topic %s with the filter '%s', not '%s'"
+                                .formatted(
+                                        filter.group(),
+                                        topic.name(),
+                                        stored.description(),
+                                        filter.description()));
+            }
+            reportOnce(topic, stored, filter, client);
+            commands.putFilter(filter, done);
+        } else if (stored != null || !mayAddFilter()) {
+            done.committed();
+        } else if (rule != FilterRule.KEEP) {
+            commands.putFilter(filter, done);
+        } else if (receives) {
+            throw new WireException(
+                    ResponseCode.SUBSCRIPTION_NOT_EXIST, "the consumer group has no filter yet");
+        } else {
+            done.committed();
+        }
+        return receives;
+    }
+
+    private boolean mayAddFilter() {
+        return commands.storesFilters() && context.view().filters().size() < FILTERS_MAX;
+    }
+
+    /** The order of tags and the spaces around them make no difference. */
+    private static PopFilter filterOf(String group, TopicSettings topic, SubscriptionData data) {
+        String text =
+                data.tags().isEmpty()
+                        ? data.expression().strip()
+                        : String.join("||", new TreeSet<>(data.tags()));
+        return new PopFilter(
+                group,
+                topic.number(),
+                KeyHash.of(data.expressionType(), text),
+                Names.printable(text));
+    }
+
+    private void reportOnce(
+            TopicSettings topic, PopFilter before, PopFilter after, RemotingChannel client) {
+        long nowMs = context.clock().wallMs();
+        if (nowMs < quietUntilMs.getOrDefault(after.group(), 0L)) {
             return;
         }
-        if (filters.size() >= READERS_MAX) {
-            filters.clear();
-        }
-        long nowMs = context.clock().wallMs();
-        long quietUntilMs = before == null ? 0 : before.quietUntilMs;
-        boolean reports = before != null && nowMs >= quietUntilMs;
-        Known next =
-                new Known(
-                        filter.hashCode(),
-                        Names.printable(filter),
-                        reports ? nowMs + ALARM_MS : quietUntilMs);
-        filters.put(reader, next);
-        if (before != null && reports) {
-            report(
-                    group,
-                    topic,
-                    "A client at %s changed the filter of consumer group %s on topic %s from '%s' to '%s'."
-                            .formatted(
-                                    client.remoteAddress().getHostString(),
-                                    group,
-                                    topic.name(),
-                                    before.text,
-                                    next.text));
-        }
+        quietUntilMs.values().removeIf(untilMs -> untilMs <= nowMs);
+        quietUntilMs.put(after.group(), nowMs + ALARM_MS);
+        report(
+                after.group(),
+                topic,
+                "A client at %s changed the filter of consumer group %s on topic %s from '%s' to '%s'."
+                        .formatted(
+                                client.remoteAddress().getHostString(),
+                                after.group(),
+                                topic.name(),
+                                before.description(),
+                                after.description()));
     }
 
     private void report(String group, TopicSettings topic, String change) {

@@ -26,6 +26,7 @@ import io.waystation.wire.WireException;
 import io.waystation.wire.body.BatchAck;
 import io.waystation.wire.body.SubscriptionData;
 import io.waystation.wire.header.AckRequestHeader;
+import io.waystation.wire.header.FilterRule;
 import io.waystation.wire.header.PopRequestHeader;
 import io.waystation.wire.header.PopResponseHeader;
 import io.waystation.wire.message.MessageFormatException;
@@ -79,7 +80,7 @@ public final class PopProcessor {
             Sessions sessions,
             ReplicaAlarms alarms,
             Runnable onHold) {
-        filters = new FilterChanges(context, alarms);
+        filters = new FilterChanges(context, popCommands, alarms);
         this.onHold = onHold;
         this.context = context;
         this.popCommands = popCommands;
@@ -97,7 +98,7 @@ public final class PopProcessor {
         checkNames(header.consumerGroup(), header.topic());
         if (header.queueId() >= topic.readQueues()
                 || header.queueId() < PopCommand.ANY_QUEUE
-                || header.maxMsgNums() < 1
+                || header.maxMsgNums() < (request.has(FilterRule.FIELD) ? 0 : 1)
                 || header.invisibleMs() < 1) {
             throw new WireException(
                     ResponseCode.INVALID_PARAMETER,
@@ -121,11 +122,12 @@ public final class PopProcessor {
                         header.initMode() == 0,
                         header.order(),
                         Math.clamp(header.pollMs(), 0, WAIT_MS_MAX));
-        MessageFilter filter =
-                MessageFilter.of(
+        SubscriptionData subscription =
+                MessageFilter.parse(
                         header.topic(),
                         orElse(header.expressionType(), SubscriptionData.TAG),
                         orElse(header.expression(), SubscriptionData.ALL));
+        MessageFilter filter = MessageFilter.of(subscription);
         PendingPop.Origin origin =
                 new PendingPop.Origin(
                         channel,
@@ -137,12 +139,9 @@ public final class PopProcessor {
                                         .ifPresent(session -> session.reads(channel, queue)),
                         holder(request),
                         start(request));
-        filters.observe(
-                header.consumerGroup(),
-                topic,
-                orElse(header.expression(), SubscriptionData.ALL),
-                channel);
-        admit(channel, new PendingPop(origin, wanted, filter, Permits.UNLIMITED));
+        if (filters.admit(channel, request, wanted, topic, subscription)) {
+            admit(channel, new PendingPop(origin, wanted, filter, Permits.UNLIMITED));
+        }
     }
 
     /** RocketMQ's clients cannot ask for the group's creation, so their default stands for it. */

@@ -61,9 +61,10 @@ final class PullValidator {
         if (header.carriesSubscription()) {
             String expression = header.subscription();
             return MessageFilter.of(
-                    header.topic(),
-                    header.expressionType(),
-                    expression == null ? SubscriptionData.ALL : expression);
+                    MessageFilter.parse(
+                            header.topic(),
+                            header.expressionType(),
+                            expression == null ? SubscriptionData.ALL : expression));
         }
         ConsumerSession session = sessions.consumers(header.consumerGroup());
         if (session == null && mayPrecedeHeartbeat(header)) {

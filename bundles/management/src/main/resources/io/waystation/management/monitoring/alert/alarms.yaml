@@ -1120,7 +1120,7 @@
   scope: replica
   owner: reader
   revision: 2
-  condition: within the last hour, a consumer group's HTTP, gRPC or POP request had another filter than the one before
+  condition: within the last hour, an HTTP, gRPC or POP request has replaced the filter of its consumer group
   en:
     title: Consumer group changed its filter
     message: "{detail}"

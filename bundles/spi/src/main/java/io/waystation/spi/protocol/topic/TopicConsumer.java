@@ -35,6 +35,19 @@ public interface TopicConsumer {
         return CompletableFuture.failedFuture(new UnsupportedOperationException());
     }
 
+    /**
+     * Like {@link #receive(ReceiveRequest, GroupStart)}, but fails with {@code FILTER_CONFLICT} if
+     * the group reads the topic with another filter. The other receives replace the group's filter.
+     * Groups have filters from feature level 7.
+     */
+    CompletionStage<Received> receiveKeepingFilter(ReceiveRequest request, GroupStart start);
+
+    /**
+     * Gives the group a request's filter, in each of the topic's broker groups that has a master.
+     * Receives nothing. Idempotent.
+     */
+    CompletionStage<Void> changeFilter(ReceiveRequest request, long timeoutMs);
+
     /** Returns the group's backlog in a topic, including the messages that wait for a retry. */
     default CompletionStage<Backlog> backlog(String topic, long timeoutMs) {
         return CompletableFuture.failedFuture(new UnsupportedOperationException());

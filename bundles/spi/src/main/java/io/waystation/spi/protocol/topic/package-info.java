@@ -7,7 +7,7 @@
  * session on any node accepts them, and the master checks that session's permissions.
  */
 @Export
-@Version("0.3.0")
+@Version("0.4.0")
 @NullMarked
 package io.waystation.spi.protocol.topic;
 
