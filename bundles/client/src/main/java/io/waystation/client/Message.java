@@ -33,17 +33,22 @@ public final class Message {
     private final Map<String, String> properties;
     private final @Nullable String orderingKey;
 
+    /** The argument of {@link #withDeduplicationKey}; null if it was not called. */
+    private final @Nullable String ownKey;
+
     private Message(
             String topic,
             byte[] body,
             int compression,
             Map<String, String> properties,
-            @Nullable String orderingKey) {
+            @Nullable String orderingKey,
+            @Nullable String ownKey) {
         this.topic = topic;
         this.body = body;
         this.compression = compression;
         this.properties = properties;
         this.orderingKey = orderingKey;
+        this.ownKey = ownKey;
     }
 
     /**
@@ -56,7 +61,7 @@ public final class Message {
         if (problem != null) {
             throw new IllegalArgumentException(problem + ": '" + topic + "'");
         }
-        return new Message(topic, body.clone(), 0, Collections.emptyMap(), null);
+        return new Message(topic, body.clone(), 0, Collections.emptyMap(), null, null);
     }
 
     /** Creates a message whose body is the given text in UTF-8. */
@@ -70,7 +75,12 @@ public final class Message {
      */
     public Message withBodyOf(ReceivedMessage received) {
         return new Message(
-                topic, received.storedBody(), received.compression(), properties, orderingKey);
+                topic,
+                received.storedBody(),
+                received.compression(),
+                properties,
+                orderingKey,
+                ownKey);
     }
 
     /** Returns a copy with a tag, by which consumers can filter. */
@@ -95,13 +105,15 @@ public final class Message {
      */
     public Message withOrderingKey(String key) {
         Message message = with(PropertyName.SHARDING_KEY, key);
-        return new Message(topic, body, compression, message.properties, key);
+        return new Message(topic, body, compression, message.properties, key, ownKey);
     }
 
     /**
-     * Returns a copy with a deduplication key, such as an order number. If the topic has a
-     * duplicate window, a later send with this key is not stored, and gets a {@linkplain
-     * SendReceipt#isRepeat receipt} with the first message's queue and offset.
+     * Returns a copy with a deduplication key, such as an order number. A send with the same key
+     * and content within five minutes is not stored, and gets a {@linkplain SendReceipt#isRepeat
+     * receipt} with the first message's queue and offset. In a topic with a duplicate window, the
+     * key alone decides, for the length of that window. Scheduled and transactional messages are
+     * always stored.
      *
      * @throws IllegalArgumentException if the key is empty
      */
@@ -109,7 +121,8 @@ public final class Message {
         if (key.isEmpty()) {
             throw new IllegalArgumentException("a deduplication key must not be empty");
         }
-        return with(Deduplication.KEY, key);
+        Message message = with(Deduplication.KEY, key);
+        return new Message(topic, body, compression, message.properties, orderingKey, key);
     }
 
     /**
@@ -174,7 +187,7 @@ public final class Message {
         }
         Map<String, String> changed = new LinkedHashMap<>(properties);
         changed.put(name, value);
-        return new Message(topic, body, compression, changed, orderingKey);
+        return new Message(topic, body, compression, changed, orderingKey, ownKey);
     }
 
     /**
@@ -232,6 +245,11 @@ public final class Message {
 
     @Nullable String deduplicationKey() {
         return Deduplication.keyOf(properties);
+    }
+
+    /** Returns false for a key that was set as a property, perhaps from a received message. */
+    boolean hasOwnKey() {
+        return ownKey != null && ownKey.equals(deduplicationKey());
     }
 
     boolean isScheduled() {

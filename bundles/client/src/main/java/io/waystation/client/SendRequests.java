@@ -46,6 +46,9 @@ final class SendRequests {
                     .add("f", sysFlag | first.message.compression())
                     .add("h", 0)
                     .add("i", first.properties)
+                    .addIfPresent(
+                            WaystationRequestCode.OWN_KEY_FIELD,
+                            first.message.hasOwnKey() ? "true" : null)
                     .withBody(copy(first.message.bodyInPlace()));
         }
         return header(RequestCode.SEND_BATCH_MESSAGE, group, queue, first.bornAtMs)

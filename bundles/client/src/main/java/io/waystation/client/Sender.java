@@ -161,7 +161,8 @@ final class Sender {
     private static List<MessageQueue> queuesOfKey(SendBatch batch, TopicRoute route) {
         // A message with a key is never batched.
         PendingSend send = batch.sends.get(0);
-        String key = route.hasDuplicateWindow() ? send.message.deduplicationKey() : null;
+        boolean hasWindow = route.hasDuplicateWindow() || send.message.hasOwnKey();
+        String key = hasWindow ? send.message.deduplicationKey() : null;
         if (key == null) {
             return Collections.emptyList();
         }

@@ -141,5 +141,11 @@ public final class WaystationRequestCode {
     /** The field of a send from Waystation's client whose caller has chosen the queue. */
     public static final String CHOSEN_QUEUE_FIELD = "waystationChosenQueue";
 
+    /**
+     * The field of a send whose caller has given the deduplication key for this very send, and has
+     * not copied it with the properties of another message.
+     */
+    public static final String OWN_KEY_FIELD = "waystationOwnKey";
+
     private WaystationRequestCode() {}
 }

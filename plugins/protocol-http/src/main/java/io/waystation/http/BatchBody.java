@@ -79,7 +79,6 @@ final class BatchBody {
             }
         }
         Map<String, String> properties = properties(entry.path("properties"));
-        Outgoing.putIfSet(properties, Outgoing.DEDUPLICATION_KEY, field(entry, "deduplicationKey"));
         Outgoing.putPriority(
                 properties, entry.has("priority") ? entry.get("priority").toString() : "");
         Outgoing.putIfSet(properties, Outgoing.CONTENT_TYPE, field(entry, "contentType"));
@@ -90,6 +89,7 @@ final class BatchBody {
                 keys(entry.path("keys")),
                 field(entry, "orderingKey"),
                 delaySeconds(entry.path("delaySeconds")),
+                field(entry, "deduplicationKey"),
                 properties);
     }
 

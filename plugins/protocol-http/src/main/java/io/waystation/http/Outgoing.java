@@ -14,6 +14,8 @@ import java.util.UUID;
 /**
  * A message as a request describes it.
  *
+ * @param ownKey the argument {@code deduplicationKey}, or empty. A key among the properties may
+ *     have been copied from a received message
  * @param properties the user properties, including those that {@link #putIfSet} adds
  */
 record Outgoing(
@@ -22,9 +24,10 @@ record Outgoing(
         List<String> keys,
         String orderingKey,
         long delaySeconds,
+        String ownKey,
         Map<String, String> properties) {
     static final long DELAY_SECONDS_MAX = Integer.MAX_VALUE;
-    static final String DEDUPLICATION_KEY = "DEDUPLICATION_KEY";
+    private static final String DEDUPLICATION_KEY = "DEDUPLICATION_KEY";
     static final String CONTENT_TYPE = "CONTENT_TYPE";
     static final String CONTENT_ENCODING = "CONTENT_ENCODING";
     static final List<String> TRACE_HEADERS = List.of("traceparent", "tracestate");
@@ -35,6 +38,7 @@ record Outgoing(
         if (keys.stream().anyMatch(key -> key.isEmpty() || key.contains(" "))) {
             throw Request.invalid("a key must not be empty or contain spaces");
         }
+        putIfSet(properties, DEDUPLICATION_KEY, ownKey);
     }
 
     static void putIfSet(Map<String, String> properties, String name, String value) {
@@ -75,12 +79,11 @@ record Outgoing(
     }
 
     /**
-     * A repeat that a window drops needs the id of its original. Where nothing is dropped, only
-     * true repeats may share an id, because consumers recognize duplicates by it, and a
-     * cancellation finds its message by it.
+     * A repeat needs the id of its original. Nothing else may have that id, because consumers and a
+     * new master recognize duplicates by it, and a cancellation finds its messages by it.
      */
     private UUID id(String topic, boolean isStoredOnce) {
-        String key = deduplicationKey(properties);
+        String key = isStoredOnce ? deduplicationKey(properties) : ownKey;
         if (key.isEmpty()) {
             return UUID.randomUUID();
         }

@@ -22,10 +22,10 @@ record Sends(TopicProducer producer, String topic) {
     /** curl and many libraries send this type if they are given none. */
     private static final String FORM_TYPE = "application/x-www-form-urlencoded";
 
+    private record Send(TopicMessage message, boolean hasOwnKey) {}
+
     CompletionStage<Response> send(Request request) {
         Map<String, String> properties = request.takePrefixed("property.");
-        Outgoing.putIfSet(
-                properties, Outgoing.DEDUPLICATION_KEY, request.take("deduplicationKey", ""));
         Outgoing.putPriority(properties, request.take("priority", ""));
         if (!request.header("Content-Type").equals(FORM_TYPE)) {
             copyHeader(request, "Content-Type", Outgoing.CONTENT_TYPE, properties);
@@ -39,12 +39,12 @@ record Sends(TopicProducer producer, String topic) {
                         request.takeAll("key"),
                         request.take("orderingKey", ""),
                         request.takeNumber("delaySeconds", 0, 0, Outgoing.DELAY_SECONDS_MAX),
+                        request.take("deduplicationKey", ""),
                         properties);
         request.requireNoOther(
                 "tag, key, orderingKey, priority, delaySeconds, deduplicationKey and"
                         + " property.NAME");
-        return send(outgoing.toMessage(topic, producer.hasDuplicateWindow(topic)))
-                .thenApply(Response::ok);
+        return send(prepare(outgoing)).thenApply(Response::ok);
     }
 
     /** Sends all messages if each is valid. Each is stored on its own, so some may still fail. */
@@ -53,15 +53,15 @@ record Sends(TopicProducer producer, String topic) {
         if (!request.header("Content-Encoding").isEmpty()) {
             throw Request.invalid("a batch must not have a Content-Encoding");
         }
-        List<TopicMessage> messages = new ArrayList<>();
+        List<Send> messages = new ArrayList<>();
         for (JsonNode entry : BatchBody.entries(request.body())) {
             messages.add(checked(entry, messages.size() + 1, request));
         }
         List<CompletableFuture<Map<String, Object>>> results = new ArrayList<>();
-        for (TopicMessage message : messages) {
+        for (Send message : messages) {
             CompletableFuture<?>[] earlier =
                     IntStream.range(0, results.size())
-                            .filter(i -> mustFollow(message, messages.get(i)))
+                            .filter(i -> mustFollow(message.message, messages.get(i).message))
                             .mapToObj(results::get)
                             .toArray(CompletableFuture[]::new);
             results.add(
@@ -80,22 +80,30 @@ record Sends(TopicProducer producer, String topic) {
                 .thenApply(id -> Response.ok(Map.of("id", id)));
     }
 
-    private TopicMessage checked(JsonNode entry, int number, Request request) {
+    private Send prepare(Outgoing outgoing) {
+        return new Send(
+                outgoing.toMessage(topic, producer.hasDuplicateWindow(topic)),
+                !outgoing.ownKey().isEmpty());
+    }
+
+    private Send checked(JsonNode entry, int number, Request request) {
         try {
             Outgoing outgoing = BatchBody.parse(entry);
             copyTraceHeaders(request, outgoing.properties());
-            TopicMessage message = outgoing.toMessage(topic, producer.hasDuplicateWindow(topic));
-            producer.check(message);
-            return message;
+            Send send = prepare(outgoing);
+            producer.check(send.message);
+            return send;
         } catch (ProtocolException e) {
             throw new ProtocolException(e.reason(), "message " + number + ": " + e.getMessage());
         }
     }
 
-    private CompletableFuture<Map<String, Object>> send(TopicMessage message) {
-        return producer.submit(message, TIMEOUT_MS)
-                .toCompletableFuture()
-                .thenApply(sent -> describe(message, sent));
+    private CompletableFuture<Map<String, Object>> send(Send send) {
+        CompletionStage<Sent> result =
+                send.hasOwnKey
+                        ? producer.submitWithOwnKey(send.message, TIMEOUT_MS)
+                        : producer.submit(send.message, TIMEOUT_MS);
+        return result.toCompletableFuture().thenApply(sent -> describe(send.message, sent));
     }
 
     /** Concurrent sends can overtake each other, and a window keeps whichever arrives first. */
@@ -111,7 +119,7 @@ record Sends(TopicProducer producer, String topic) {
     }
 
     private CompletableFuture<Map<String, Object>> sendAfter(
-            CompletableFuture<Void> previous, TopicMessage message) {
+            CompletableFuture<Void> previous, Send message) {
         return previous.exceptionally(
                         _ -> {
                             throw new ProtocolException(

@@ -12,6 +12,7 @@ import io.waystation.spi.protocol.topic.TransactionCheck;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
 import io.waystation.wire.Serialization;
+import io.waystation.wire.WaystationRequestCode;
 import io.waystation.wire.header.SendRequestHeader;
 import io.waystation.wire.header.SendResponseHeader;
 import io.waystation.wire.message.Deduplication;
@@ -50,6 +51,12 @@ final class Producer implements TopicProducer {
     private final MasterLinks links;
     private final NodeView node;
 
+    private enum Kind {
+        PLAIN,
+        OWN_KEY,
+        HALF
+    }
+
     Producer(Session session, MasterLinks links, NodeView node) {
         this.session = session;
         this.links = links;
@@ -68,7 +75,7 @@ final class Producer implements TopicProducer {
 
     @Override
     public void check(TopicMessage message) {
-        if (new Send(message, false, 0).properties.remaining() > CHECKED_PROPERTY_BYTES_MAX) {
+        if (new Send(message, Kind.PLAIN, 0).properties.remaining() > CHECKED_PROPERTY_BYTES_MAX) {
             throw Failures.invalid(
                     "the properties have more than " + CHECKED_PROPERTY_BYTES_MAX + " bytes");
         }
@@ -86,19 +93,25 @@ final class Producer implements TopicProducer {
     @Override
     public CompletionStage<SendResult> send(TopicMessage message, long timeoutMs) {
         return session.run(
-                "send", () -> new Send(message, false, timeoutMs).start().thenApply(Sent::result));
+                "send",
+                () -> new Send(message, Kind.PLAIN, timeoutMs).start().thenApply(Sent::result));
     }
 
     @Override
     public CompletionStage<Sent> submit(TopicMessage message, long timeoutMs) {
-        return session.run("send", () -> new Send(message, false, timeoutMs).start());
+        return session.run("send", () -> new Send(message, Kind.PLAIN, timeoutMs).start());
+    }
+
+    @Override
+    public CompletionStage<Sent> submitWithOwnKey(TopicMessage message, long timeoutMs) {
+        return session.run("send", () -> new Send(message, Kind.OWN_KEY, timeoutMs).start());
     }
 
     @Override
     public CompletionStage<SendResult> prepare(TopicMessage message, long timeoutMs) {
         return session.run(
                 "prepare",
-                () -> new Send(message, true, timeoutMs).start().thenApply(Sent::result));
+                () -> new Send(message, Kind.HALF, timeoutMs).start().thenApply(Sent::result));
     }
 
     @Override
@@ -164,14 +177,16 @@ final class Producer implements TopicProducer {
     private final class Send {
         private final TopicMessage message;
         private final boolean isHalf;
+        private final boolean hasOwnKey;
         private final long deadlineNs;
         private final ByteBuffer properties;
         private final @Nullable String key;
         private @Nullable GroupName failed;
 
-        Send(TopicMessage message, boolean isHalf, long timeoutMs) {
+        Send(TopicMessage message, Kind kind, long timeoutMs) {
             this.message = message;
-            this.isHalf = isHalf;
+            isHalf = kind == Kind.HALF;
+            hasOwnKey = kind == Kind.OWN_KEY;
             deadlineNs = MasterCall.deadlineNs(timeoutMs);
             Failures.checkTopic(message.topic());
             PropertiesWriter writer = Messages.properties(message);
@@ -205,12 +220,22 @@ final class Producer implements TopicProducer {
 
         private CompletableFuture<Sent> attempt() {
             Routes.Target target =
-                    links.routes().target(message.topic(), message.messageGroup(), key, failed);
+                    links.routes()
+                            .target(
+                                    message.topic(),
+                                    message.messageGroup(),
+                                    effectiveKey(),
+                                    failed);
             failed = target.group();
             return MasterCall.succeeded(
                             links.to(target.group()).call(() -> request(target), deadlineNs),
                             response -> result(target.group(), SendResponseHeader.decode(response)))
                     .whenComplete((_, thrown) -> returnIfInDoubt(thrown));
+        }
+
+        /** Returns the key by which a broker would recognize a repeat, or null. */
+        private @Nullable String effectiveKey() {
+            return key != null && (hasOwnKey || hasDuplicateWindow(message.topic())) ? key : null;
         }
 
         /**
@@ -219,8 +244,7 @@ final class Producer implements TopicProducer {
          */
         private void returnIfInDoubt(@Nullable Throwable thrown) {
             if (thrown != null
-                    && key != null
-                    && links.routes().hasDuplicateWindow(message.topic())
+                    && effectiveKey() != null
                     && EnumSet.of(Reason.IN_DOUBT, Reason.BUSY)
                             .contains(Failures.of(thrown).reason())) {
                 failed = null;
@@ -244,6 +268,7 @@ final class Producer implements TopicProducer {
                     .add("h", 0)
                     .add("i", properties)
                     .add("n", target.group().value())
+                    .addIfPresent(WaystationRequestCode.OWN_KEY_FIELD, hasOwnKey ? "true" : null)
                     .withBody(Unpooled.wrappedBuffer(message.body().duplicate()));
         }
 

@@ -145,7 +145,7 @@ final class Routes {
      * Chooses where to send a message.
      *
      * @param messageGroup the key of ordered messages; empty for others
-     * @param key the deduplication key, or null
+     * @param key the deduplication key by which a broker would recognize a repeat, or null
      * @param failed the group that failed the previous attempt, which is avoided unless order
      *     forbids it
      */
@@ -174,7 +174,7 @@ final class Routes {
             if (groups.getFirst().getValue().isLocalFirst()) {
                 groups = prefer(groups, this::isInClientsZone);
             }
-            if (key != null && hasDuplicateWindow(topic)) {
+            if (key != null) {
                 groups = List.of(groupOf(key, groups));
             }
         }

@@ -18,6 +18,9 @@ public final class Deduplication {
     /** The longest duplicate window: eight hours. */
     public static final int WINDOW_SECONDS_MAX = 8 * 3_600;
 
+    /** The time within which a topic without a window stores equal sends with an own key once. */
+    public static final int OWN_KEY_SECONDS = 300;
+
     /** The producer group of an operator's resends and restores, which are never duplicates. */
     public static final String EXEMPT_GROUP = "waystation-console";
 

@@ -195,11 +195,33 @@ final class ClientBehaviourTest {
 
     @Test
     @ResourceLock(MASTER)
+    void withoutAWindowOnlyAnOwnKeyWithEqualContentMakesARepeat() throws Exception {
+        createTopic("invoices", "g1");
+        createTopic("invoices", "g2");
+        Message plain = Message.of("invoices", "a");
+        Message keyed = plain.withDeduplicationKey("4711");
+        Message copied = plain.withProperty("DEDUPLICATION_KEY", "4711");
+        Message overwritten = keyed.withProperty("DEDUPLICATION_KEY", "copied");
+
+        for (Message each : List.of(keyed, keyed.withTag("t"), copied, overwritten, overwritten)) {
+            assertFalse(producer.send(each).isRepeat());
+        }
+        for (int i = 0; i < 8; i++) {
+            assertTrue(producer.send(keyed.withProperty("traceparent", "span" + i)).isRepeat());
+        }
+        assertEquals(5, client.admin().topicCount("invoices").messages());
+    }
+
+    @Test
+    @ResourceLock(MASTER)
     void aDuplicateWindowHoldsUnderANewMaster() throws Exception {
         createTopic("payments", "g1");
         cluster.admin().post("/topics/payments", Map.of("duplicateWindowSeconds", 600));
         cluster.admin().post("/topics/payments/local-first", Map.of("on", false));
         SendReceipt first = producer.send(Message.of("payments", "a").withDeduplicationKey("4711"));
+        createTopic("refunds", "g1");
+        Message refund = Message.of("refunds", "a").withDeduplicationKey("4711");
+        producer.send(refund);
 
         String master = cluster.master();
         cluster.handOverTo(
@@ -211,6 +233,7 @@ final class ClientBehaviourTest {
                 List.of(first.queue(), first.offset()), List.of(repeat.queue(), repeat.offset()));
         assertEquals(List.of(false, true), List.of(first.isRepeat(), repeat.isRepeat()));
         assertEquals(1, client.admin().topicCount("payments").messages());
+        assertTrue(producer.send(refund).isRepeat(), "without a window");
         assertTrue(
                 cluster.admin()
                         .get("/topics/payments")

@@ -21,6 +21,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.ByteArrayOutputStream;
 import java.nio.file.Path;
@@ -58,22 +60,28 @@ final class HttpLossTest {
         node.close();
     }
 
-    @Test
-    void aKeyGoesToOneBrokerGroupFromTheGatewayAndTheClient() throws Exception {
-        createWithWindow("spread");
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aKeyGoesToOneBrokerGroupFromTheGatewayAndTheClient(boolean hasWindow) throws Exception {
+        String topic = "spread-" + hasWindow;
+        if (hasWindow) {
+            createWithWindow(topic);
+        } else {
+            create(topic);
+        }
         try (Waystation client = Waystation.connect(ClientOptions.of(node.nameServer()))) {
             Producer producer = client.producer(ProducerOptions.group("p").timeoutMs(60_000));
             Set<String> groups = new TreeSet<>();
             for (int i = 0; i < 100; i++) {
                 for (int attempt = 0; attempt < 2; attempt++) {
-                    http.post("/topics/spread/messages?deduplicationKey=k" + i, "m");
+                    http.post("/topics/" + topic + "/messages?deduplicationKey=k" + i, "m");
                 }
                 groups.add(
-                        producer.send(Message.of("spread", "m").withDeduplicationKey("k" + i))
+                        producer.send(Message.of(topic, "m").withDeduplicationKey("k" + i))
                                 .queue()
                                 .brokerName());
             }
-            assertEquals(100, client.admin().topicCount("spread").messages());
+            assertEquals(100, client.admin().topicCount(topic).messages());
             assertEquals(Set.of("g1", "g2"), groups);
         }
     }

@@ -232,6 +232,41 @@ final class HttpQueueTest {
     }
 
     @Test
+    void withoutAWindowAnEqualKeyWithEqualContentIsStoredOnce() throws Exception {
+        node.createTopic("keyed", 1);
+        String send = "/topics/keyed/messages?deduplicationKey=k";
+        JsonNode first = http.post(send, "a");
+        http.post(send, "b");
+        http.post(send + "&tag=other", "a");
+        http.post(send + "2", "a");
+
+        JsonNode repeat = http.post(send + "&property.traceparent=retry", "a");
+        JsonNode batched =
+                http.post("/topics/keyed/batch", batch("{'body':'a','deduplicationKey':'k'}"));
+
+        for (JsonNode each : List.of(repeat, batched.at("/messages/0"))) {
+            assertEquals("{\"id\":" + first.path("id") + ",\"repeat\":true}", each.toString());
+        }
+        assertEquals(
+                List.of("a", "b", "a", "a"),
+                http.post("/topics/keyed/groups/g/receive?max=32").findValuesAsText("body"));
+    }
+
+    @Test
+    void withoutAWindowACopiedKeyMakesNoRepeat() throws Exception {
+        node.createTopic("forwarded", 1);
+        String send = "/topics/forwarded/messages?";
+        http.post(send + "deduplicationKey=k", "m");
+        http.post(send + "property.DEDUPLICATION_KEY=k", "m");
+        http.post(
+                "/topics/forwarded/batch",
+                batch("{'body':'m','properties':{'DEDUPLICATION_KEY':'k'}}"));
+
+        JsonNode received = http.post("/topics/forwarded/groups/g/receive?max=32");
+        assertEquals(3, Set.copyOf(received.findValuesAsText("id")).size());
+    }
+
+    @Test
     void theFirstMessageOfABatchWithAKeyIsTheOriginal() throws Exception {
         createWithWindow("first");
         String entries =

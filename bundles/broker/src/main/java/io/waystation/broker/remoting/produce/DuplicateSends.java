@@ -3,6 +3,7 @@ package io.waystation.broker.remoting.produce;
 import io.waystation.broker.group.command.Refusal;
 import io.waystation.broker.group.lifecycle.MasterQueries;
 import io.waystation.broker.remoting.resend.Division;
+import io.waystation.broker.remoting.resend.Evidence;
 import io.waystation.broker.remoting.resend.SendDeduplicator;
 import io.waystation.spi.env.SerialExecutor;
 
@@ -10,8 +11,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Passes on what is new in a send to a topic with a duplicate window. A repeat waits until its
- * original is stored or refused. Thread-safe.
+ * Passes on what is new in a send that may be a repeat. A repeat waits until its original is stored
+ * or refused. Thread-safe.
  */
 record DuplicateSends(SendDeduplicator deduplicator, MasterQueries master, SerialExecutor timers) {
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -25,7 +26,7 @@ record DuplicateSends(SendDeduplicator deduplicator, MasterQueries master, Seria
     private void attempt(PendingSend send, Consumer<PendingSend> store, int attempts) {
         Division division;
         try {
-            division = deduplicator.divide(send.topic(), send.messages(), send.hasAmbiguousIds());
+            division = deduplicator.divide(send.topic(), send.messages(), evidence(send));
         } catch (RuntimeException e) {
             send.refused(new Refusal(Refusal.Reason.BUSY, "failed to check for duplicates: " + e));
             return;
@@ -41,6 +42,13 @@ record DuplicateSends(SendDeduplicator deduplicator, MasterQueries master, Seria
         } else {
             store.accept(send);
         }
+    }
+
+    private Evidence evidence(PendingSend send) {
+        if (send.hasOwnKey() && !deduplicator.hasWindow(send.topic())) {
+            return Evidence.KEY_AND_CONTENT;
+        }
+        return send.hasAmbiguousIds() ? Evidence.KEY : Evidence.KEY_OR_ID;
     }
 
     private void retry(PendingSend send, Consumer<PendingSend> store, int attempts) {

@@ -101,6 +101,10 @@ final class PendingSend extends SendCommand {
                         && origin.context.routes().queues(topic()).size() > 1);
     }
 
+    boolean hasOwnKey() {
+        return origin.request.has(WaystationRequestCode.OWN_KEY_FIELD);
+    }
+
     /** Stores only the new messages, and reports the originals of the others. */
     void divide(Division parts) {
         storeOnly(parts.fresh());

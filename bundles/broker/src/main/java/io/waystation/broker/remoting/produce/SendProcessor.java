@@ -29,6 +29,7 @@ import io.waystation.spi.alarm.ReplicaAlarms;
 import io.waystation.wire.CodedMessage;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.ResponseCode;
+import io.waystation.wire.WaystationRequestCode;
 import io.waystation.wire.WireException;
 import io.waystation.wire.header.SendRequestHeader;
 import io.waystation.wire.header.SendResponseHeader;
@@ -142,7 +143,7 @@ public final class SendProcessor {
                     request.isOneWay()
                             ? null
                             : context.rateLimits().ofSend(channel, request, header.topic());
-            boolean hasWindow = mayCheck && hasWindow(header);
+            boolean hasWindow = mayCheck && hasWindow(header, pending);
             pending.retain();
             if (limiter == null) {
                 store(pending, hasWindow);
@@ -160,8 +161,9 @@ public final class SendProcessor {
         }
     }
 
-    private boolean hasWindow(SendRequestHeader header) {
-        return deduplicator.hasWindow(header.topic())
+    /** A send with its own key has a short window in every topic. */
+    private boolean hasWindow(SendRequestHeader header, PendingSend send) {
+        return (send.hasOwnKey() || deduplicator.hasWindow(header.topic()))
                 && !header.producerGroup().equals(Deduplication.EXEMPT_GROUP)
                 && !Names.isRetry(header.topic())
                 && !Names.isDeadLetter(header.topic());
@@ -229,7 +231,7 @@ public final class SendProcessor {
             SendRequestHeader header,
             ClientSession session) {
         PropertyScan scan = session.scan().scan(header.properties());
-        advise(channel, header, scan);
+        advise(channel, request, header, scan);
         String replyTo = scan.replyTo();
         if (replyTo != null) {
             sessions.producerSessions().requester(replyTo, channel);
@@ -293,10 +295,18 @@ public final class SendProcessor {
                 channel, request, context, differing, uniqueKey, recallHandle);
     }
 
-    private void advise(RemotingChannel channel, SendRequestHeader header, PropertyScan scan) {
+    private void advise(
+            RemotingChannel channel,
+            RemotingCommand request,
+            SendRequestHeader header,
+            PropertyScan scan) {
         String ignored = scan.ignoredProperty();
         String key = scan.deduplicationProperty();
-        if (key != null && !deduplicator.hasWindow(header.topic())) {
+        boolean isOwnKeyEffective =
+                request.has(WaystationRequestCode.OWN_KEY_FIELD)
+                        && !scan.isDelayed()
+                        && !isHalf(header, scan);
+        if (key != null && !isOwnKeyEffective && !deduplicator.hasWindow(header.topic())) {
             ignored = key;
         }
         if (scan.hasPriority() && !mayPrioritize(header, scan)) {
@@ -338,7 +348,7 @@ public final class SendProcessor {
                 ByteBuffer properties = batch.properties();
                 PropertyScan scan = session.scan().scan(properties);
                 refuseInBatch(header, scan);
-                advise(channel, header, scan);
+                advise(channel, request, header, scan);
                 drafts.add(
                         draft(batch.body(), properties, header.topic(), scan, header)
                                 .flagged(batch.flag(), header.sysFlag())

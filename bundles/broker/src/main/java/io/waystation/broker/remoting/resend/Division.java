@@ -9,8 +9,8 @@ import java.util.BitSet;
 import java.util.List;
 
 /**
- * The messages of a send to a topic with a duplicate window, divided into new ones and repeats.
- * Used by one thread at a time.
+ * The messages of a send that may be a repeat, divided into new ones and repeats. Used by one
+ * thread at a time.
  */
 public final class Division {
     private final List<MessageDraft> fresh = new ArrayList<>();

@@ -25,9 +25,10 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * Finds the messages of a send that a topic has stored within its duplicate window. The key index
- * is the record of what was stored, so the window survives failovers and restarts; see decision
- * 0117. An instance serves one mastership. Thread-safe; may read the disk.
+ * Finds the messages of a send that a topic has stored within its duplicate window, or within
+ * {@link Deduplication#OWN_KEY_SECONDS} if it has none. The key index is the record of what was
+ * stored, so the window survives failovers and restarts; see decision 0117. An instance serves one
+ * mastership. Thread-safe; may read the disk.
  */
 final class DuplicateWindow {
     /** No lookup key has a space, so none can be taken for a deduplication key. */
@@ -40,6 +41,7 @@ final class DuplicateWindow {
     /** The hashes of recent ambiguous sends' ids. Each replaces the one in its slot. */
     private final AtomicLongArray ambiguousIds = new AtomicLongArray(AMBIGUOUS_IDS_MAX);
 
+    private final GroupView view;
     private final StoredCopies copies;
     private final NodeClock clock;
     private final Claims claims;
@@ -49,10 +51,12 @@ final class DuplicateWindow {
      * What makes a message a repeat.
      *
      * @param name its deduplication key, or else its id
-     * @param isKey false if it is the id, so that the content has to match too
+     * @param isKey false if it is the id
+     * @param needsContent whether the content has to match too
      * @param indexHash the hash under which the key index has an earlier copy
      */
-    private record Identity(MessageDraft draft, String name, boolean isKey, long indexHash) {
+    private record Identity(
+            MessageDraft draft, String name, boolean isKey, boolean needsContent, long indexHash) {
         /** Returns a hash that all copies share. */
         long fingerprint() {
             return isKey ? indexHash : indexHash + draft.bodyCrc();
@@ -61,6 +65,7 @@ final class DuplicateWindow {
         boolean names(StoredMessage stored) {
             return isKey
                     ? name.equals(keyOf(stored.propertiesBytes()))
+                            && (!needsContent || SentMessage.of(draft).hasContentOf(stored))
                     : StoredCopies.hasId(stored, name);
         }
 
@@ -73,7 +78,7 @@ final class DuplicateWindow {
         boolean repeats(Identity other) {
             return isKey == other.isKey
                     && name.equals(other.name)
-                    && (isKey || SentMessage.of(draft).equals(SentMessage.of(other.draft)));
+                    && (!needsContent || SentMessage.of(draft).equals(SentMessage.of(other.draft)));
         }
     }
 
@@ -83,27 +88,23 @@ final class DuplicateWindow {
      * @param uncheckedUntilMs the store time of the last message that another master or site wrote
      */
     DuplicateWindow(GroupView view, StoredCopies copies, NodeClock clock, long uncheckedUntilMs) {
+        this.view = view;
         this.copies = copies;
         this.clock = clock;
         claims = new Claims(view::appliedPosition, view::endPosition, clock);
         recent = new RecentKeys(uncheckedUntilMs, clock::wallMs);
     }
 
-    /**
-     * Returns null if a copy of one of the messages is still being stored.
-     *
-     * @param isAmbiguous true if the send cannot be told from a retry by its ids, so that only a
-     *     key can make a repeat
-     */
-    @Nullable Division divide(TopicSettings topic, List<MessageDraft> drafts, boolean isAmbiguous) {
+    /** Returns null if a copy of one of the messages is still being stored. */
+    @Nullable Division divide(String topic, List<MessageDraft> drafts, Evidence evidence) {
         claims.releaseApplied();
         Map<Long, Claim> claimed = HashMap.newHashMap(drafts.size());
         List<@Nullable Identity> identities = new ArrayList<>(drafts.size());
         for (MessageDraft draft : drafts) {
-            Identity identity = identify(topic.name(), draft);
+            Identity identity = identify(topic, draft, evidence);
             if (identity != null
                     && !identity.isKey
-                    && hasAmbiguousId(identity.indexHash, isAmbiguous)) {
+                    && hasAmbiguousId(identity.indexHash, evidence == Evidence.KEY)) {
                 identity = null;
             }
             identities.add(identity);
@@ -161,7 +162,7 @@ final class DuplicateWindow {
      *     hash
      */
     private void add(
-            TopicSettings topic,
+            String topic,
             Identity identity,
             boolean isIndexCurrent,
             Map<Long, Identity> newest,
@@ -186,8 +187,17 @@ final class DuplicateWindow {
     }
 
     /** Returns the stored message that one repeats, given the latest time at which it can be. */
-    private @Nullable Copy original(TopicSettings topic, Identity identity, long toMs) {
-        long fromMs = clock.wallMs() - topic.duplicateWindowSeconds() * MS_PER_S;
+    private @Nullable Copy original(String name, Identity identity, long toMs) {
+        // The first send may have created the topic while this one waited for its claim.
+        TopicSettings topic = view.topic(name);
+        if (topic == null) {
+            return null;
+        }
+        int seconds =
+                identity.isKey && identity.needsContent
+                        ? Deduplication.OWN_KEY_SECONDS
+                        : topic.duplicateWindowSeconds();
+        long fromMs = clock.wallMs() - seconds * MS_PER_S;
         if (toMs < fromMs) {
             return null;
         }
@@ -206,19 +216,30 @@ final class DuplicateWindow {
             return null;
         }
         // The id may have been used for other content since.
-        return toMs == Long.MAX_VALUE ? copy : original(topic, identity, Long.MAX_VALUE);
+        return toMs == Long.MAX_VALUE ? copy : original(name, identity, Long.MAX_VALUE);
     }
 
-    private static @Nullable Identity identify(String topic, MessageDraft draft) {
+    private static @Nullable Identity identify(
+            String topic, MessageDraft draft, Evidence evidence) {
         if (draft.half() != null || draft.deliverAtMs() != 0 || draft.reconsumeTimes() > 0) {
             return null;
         }
         String key = keyOf(draft.properties());
+        if (evidence == Evidence.KEY_AND_CONTENT) {
+            return key == null ? null : withContent(topic, draft, key);
+        }
         if (key != null) {
-            return new Identity(draft, key, true, KeyHash.of(topic, INDEX_PREFIX + key));
+            return new Identity(draft, key, true, false, KeyHash.of(topic, INDEX_PREFIX + key));
         }
         String id = MessageProperties.get(draft.properties(), PropertyName.UNIQ_KEY);
-        return id == null ? null : new Identity(draft, id, false, KeyHash.of(topic, id));
+        return id == null ? null : new Identity(draft, id, false, true, KeyHash.of(topic, id));
+    }
+
+    /** The content is part of the index entry, so that any number of messages can share a key. */
+    private static Identity withContent(String topic, MessageDraft draft, String key) {
+        int properties = SentMessage.of(draft).content().properties().hashCode();
+        String entry = INDEX_PREFIX + key + '\1' + draft.bodyCrc() + '\1' + properties;
+        return new Identity(draft, key, true, true, KeyHash.of(topic, entry));
     }
 
     private static @Nullable String keyOf(ByteBuffer properties) {

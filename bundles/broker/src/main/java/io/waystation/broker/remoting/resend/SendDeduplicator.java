@@ -33,10 +33,10 @@ import java.util.function.IntConsumer;
 
 /**
  * Recognizes repeated sends, which get the original's result. It always checks a topic that has a
- * duplicate window. For a minute after an election, it also checks the sends to other topics whose
- * {@linkplain ClientCompatibility#hasUniqueIds ids are unique}, because the previous master may
- * have stored one without responding. Delayed and half messages are never treated as duplicates.
- * Thread-safe.
+ * duplicate window, and a send that has its own deduplication key. For a minute after an election,
+ * it also checks the sends to other topics whose {@linkplain ClientCompatibility#hasUniqueIds ids
+ * are unique}, because the previous master may have stored one without responding. Delayed and half
+ * messages are never treated as duplicates. Thread-safe.
  */
 public final class SendDeduplicator {
     /**
@@ -102,17 +102,9 @@ public final class SendDeduplicator {
      *
      * @return null if an earlier copy of a message is still being stored; call again later
      */
-    public @Nullable Division divide(
-            String topic, List<MessageDraft> messages, boolean hasAmbiguousIds) {
-        TopicSettings settings = view.topic(topic);
-        if (settings == null) {
-            Division allNew = new Division((_, _) -> {});
-            messages.forEach(allNew::addNew);
-            return allNew;
-        }
+    public @Nullable Division divide(String topic, List<MessageDraft> messages, Evidence evidence) {
         DuplicateWindow current = window;
-        return (current == null ? openWindow() : current)
-                .divide(settings, messages, hasAmbiguousIds);
+        return (current == null ? openWindow() : current).divide(topic, messages, evidence);
     }
 
     private synchronized DuplicateWindow openWindow() {

@@ -14,8 +14,10 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -29,6 +31,9 @@ record SentMessage(
         int systemFlag,
         int reconsumeTimes) {
     private static final int HOST_FLAGS = SysFlag.BORN_HOST_V6 | SysFlag.STORE_HOST_V6;
+
+    private static final Set<String> OF_ONE_SEND =
+            Set.of(PropertyName.UNIQ_KEY, "traceparent", "tracestate");
 
     /** Returns views of a request's messages. The request must have been validated. */
     static List<SentMessage> of(RemotingCommand request, SendRequestHeader header) {
@@ -65,6 +70,13 @@ record SentMessage(
                 draft.reconsumeTimes());
     }
 
+    /** Returns this message without what differs when an application itself sends it again. */
+    SentMessage content() {
+        Map<String, String> kept = new HashMap<>(properties);
+        kept.keySet().removeAll(OF_ONE_SEND);
+        return new SentMessage(body, kept, flag, systemFlag, reconsumeTimes);
+    }
+
     @Nullable String uniqueKey() {
         return properties.get(PropertyName.UNIQ_KEY);
     }
@@ -74,6 +86,15 @@ record SentMessage(
      * removes when it stores a message.
      */
     boolean isIdenticalTo(StoredMessage stored) {
+        return matches(stored, Set.of());
+    }
+
+    /** Like {@link #isIdenticalTo}, but compares only the {@link #content}. */
+    boolean hasContentOf(StoredMessage stored) {
+        return content().matches(stored, OF_ONE_SEND);
+    }
+
+    private boolean matches(StoredMessage stored, Set<String> ignored) {
         if (isDelayed()
                 || flag != stored.flag()
                 || (systemFlag & ~HOST_FLAGS) != (stored.sysFlag() & ~HOST_FLAGS)
@@ -82,6 +103,7 @@ record SentMessage(
             return false;
         }
         Map<String, String> storedProperties = MessageProperties.toMap(stored.propertiesBytes());
+        storedProperties.keySet().removeAll(ignored);
         for (String added : List.of(PropertyName.CLUSTER, PropertyName.MSG_REGION)) {
             if (!properties.containsKey(added)) {
                 storedProperties.remove(added);

@@ -1,4 +1,4 @@
-/** Detects duplicates among the sends that producers retry after a failover. */
+/** Detects duplicates among the sends that producers repeat. */
 @NullMarked
 package io.waystation.broker.remoting.resend;
 

@@ -39,6 +39,14 @@ public interface TopicProducer {
         return send(message, timeoutMs).thenApply(result -> new Sent(result, false));
     }
 
+    /**
+     * Like {@link #submit}, for a message whose deduplication key the client has given for this
+     * very send, and not as one of the properties that it may have copied. A topic without a
+     * duplicate window stores such messages with equal keys and content once within five minutes,
+     * unless they are scheduled. They must have equal ids.
+     */
+    CompletionStage<Sent> submitWithOwnKey(TopicMessage message, long timeoutMs);
+
     /** Like {@link #send}, but consumers see the message only once its transaction is committed. */
     CompletionStage<SendResult> prepare(TopicMessage message, long timeoutMs);
 
