@@ -103,6 +103,9 @@ record Outgoing(
     private String attributes(String topic) {
         StringJoiner all = new StringJoiner("\u0001");
         all.add(topic).add(tag).add(String.join(" ", keys)).add(orderingKey);
+        if (delaySeconds > 0) {
+            all.add(Long.toString(delaySeconds));
+        }
         Map<String, String> sorted = new TreeMap<>(properties);
         TRACE_HEADERS.forEach(sorted::remove);
         sorted.forEach((name, value) -> all.add(name).add(value));

@@ -230,6 +230,11 @@ public final class PropertyScan {
         return (delaySeconds.isPresent() || delayMs.isPresent()) && !timerOut.isPresent();
     }
 
+    /** Returns whether the delivery time depends on when the message arrives. */
+    public boolean hasRelativeDelay() {
+        return delay.isPresent() || hasNewRelativeDelay();
+    }
+
     /** Returns whether the message has any delay or delivery time property. */
     public boolean isDelayed() {
         return delay.isPresent()

@@ -177,6 +177,35 @@ final class ClientBehaviourTest {
         assertEquals(1, client.admin().topicCount("timers").messages());
     }
 
+    /** A delay level gives each attempt its own delivery time. */
+    @Test
+    @ResourceLock(MASTER)
+    void aRecallEndsTheCopiesOfARetryInEveryBrokerGroup() throws Exception {
+        createTopic("reminders", "g1");
+        createTopic("reminders", "g2");
+        Set<String> own = new HashSet<>();
+        Set<String> reused = new HashSet<>();
+        for (String group : List.of("g1", "g1", "g2")) {
+            long previousMs = System.currentTimeMillis();
+            cluster.await("the next millisecond", () -> System.currentTimeMillis() > previousMs);
+            try (RawClient raw = new RawClient(masterOf(group), 60_000)) {
+                own.add(
+                        raw.sendAsOwnClient("reminders", "m", "UNIQ_KEY\1own\2DELAY\00118")
+                                .requiredText("recallHandle"));
+                reused.add(
+                        raw.send("reminders", "m", "UNIQ_KEY\1reused\2DELAY\00118")
+                                .requiredText("recallHandle"));
+            }
+        }
+
+        producer.recall(own.iterator().next());
+        assertEquals(
+                3, cluster.admin().get("/topics/reminders/scheduled").path("messages").asInt());
+        producer.recall(reused.iterator().next());
+        assertEquals(
+                2, cluster.admin().get("/topics/reminders/scheduled").path("messages").asInt());
+    }
+
     @Test
     void aPropertyWithoutEffectRaisesAdviceThatNamesTheProducer() throws Exception {
         producer.send(Message.of("urgent", "a").withProperty("_SYS_MSG_PRIORITY_", "9"));

@@ -12,6 +12,7 @@ import io.waystation.client.Producer;
 import io.waystation.client.ProducerOptions;
 import io.waystation.client.Waystation;
 import io.waystation.http.HttpProtocol;
+import io.waystation.simulation.cluster.RawClient;
 import io.waystation.simulation.gateway.Gateways;
 import io.waystation.spi.route.TopicRoute;
 import io.waystation.wire.body.TopicConfig;
@@ -133,6 +134,30 @@ final class HttpLossTest {
         assertEquals(13, drain("aged", "first", "&from=earliest").size());
         assertEquals(10, drain("aged", "timed", "&from=" + creation).size());
         assertEquals(0, drain("aged", "created", "&from=earliest").size(), "it has started");
+    }
+
+    @Test
+    void aCancellationEndsTheCopyThatARetryLeftInAnotherBrokerGroup() throws Exception {
+        create("retried");
+        String properties =
+                "UNIQ_KEY\1id\2TIMER_DELIVER_MS\1" + (System.currentTimeMillis() + 3_600_000);
+        String handle = "";
+        try (Waystation client = Waystation.connect(ClientOptions.of(node.nameServer()))) {
+            for (String master : client.admin().cluster().masters()) {
+                try (RawClient raw = new RawClient(master, 60_000)) {
+                    handle =
+                            raw.sendAsOwnClient("retried", "m", properties)
+                                    .requiredText("recallHandle");
+                }
+            }
+        }
+        assertEquals(
+                2, node.administrator().get("/topics/retried/scheduled").path("messages").asInt());
+
+        http.post("/topics/retried/cancel?handle=" + handle);
+
+        assertEquals(
+                0, node.administrator().get("/topics/retried/scheduled").path("messages").asInt());
     }
 
     @Test

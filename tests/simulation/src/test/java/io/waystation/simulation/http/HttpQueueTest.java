@@ -206,6 +206,22 @@ final class HttpQueueTest {
                 http.call("POST", cancel.replace("delayed", "described"), "").error());
     }
 
+    @Test
+    void aCancellationEndsTheRepeatsOfADelayedSendButNoOtherDelay() throws Exception {
+        node.createTopic("repeated", 1);
+        String send = "/topics/repeated/messages?deduplicationKey=k&delaySeconds=";
+        http.post(send + 3600, "m");
+        long firstMs = System.currentTimeMillis();
+        node.await("the next millisecond", () -> System.currentTimeMillis() > firstMs);
+        String handle = http.post(send + 3600, "m").path("handle").asText();
+        http.post(send + 3660, "m");
+
+        http.post("/topics/repeated/cancel?handle=" + handle);
+
+        assertEquals(
+                1, node.administrator().get("/topics/repeated/scheduled").path("messages").asInt());
+    }
+
     /** A handle consists of the id and the delivery time, which a batch's messages can share. */
     @Test
     void onlyIdenticalMessagesShareAnId() throws Exception {

@@ -9,12 +9,19 @@ import io.waystation.broker.group.format.KeyHash;
  */
 public interface PendingCommands {
     /**
-     * Cancels a scheduled message. Refused with {@code OVER} if no such message is pending.
+     * Cancels a scheduled message, and the copies that retries have stored with the same key and
+     * time. Refused with {@code OVER} if no such message is pending.
      *
      * @param deliverAtMs the delivery time with which the message was sent
      * @param firstKey the {@link KeyHash} of the message's first key
      */
     void recall(long deliverAtMs, long firstKey, Completion completion);
+
+    /**
+     * Like {@link #recall}, but includes the copies that are due up to five minutes earlier or
+     * later.
+     */
+    void recallAround(long deliverAtMs, long firstKey, Completion completion);
 
     /** Like {@link #recall}, but completes without such a message until the delivery time. */
     void recallIdempotently(long deliverAtMs, long firstKey, Completion completion);
@@ -27,7 +34,8 @@ public interface PendingCommands {
 
     /**
      * Recalls a scheduled message if there is one with this key whose delivery time is within a
-     * second of the given one. Completes in either case.
+     * second of the given one. Its copies with the same time are recalled too. Completes in either
+     * case.
      */
     void cancel(long deliverAtMs, long firstKey, Completion completion);
 }

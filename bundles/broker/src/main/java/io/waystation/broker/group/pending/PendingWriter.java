@@ -34,7 +34,10 @@ import io.waystation.spi.log.EntryKind;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -49,6 +52,9 @@ public final class PendingWriter implements PendingCommands, GroupFeature {
 
     /** RocketMQ keeps delivery times to the second. */
     private static final long CANCEL_TOLERANCE_MS = 1_000;
+
+    /** The longest time between two attempts of a send. */
+    private static final long RETRIES_MS = TimeUnit.MINUTES.toMillis(5);
 
     private final PendingState state;
     private final Overlay overlay;
@@ -101,31 +107,42 @@ public final class PendingWriter implements PendingCommands, GroupFeature {
 
     @Override
     public void recall(long deliverAtMs, long firstKey, Completion completion) {
-        dispatcher.post(() -> doRecall(deliverAtMs, firstKey, false, completion), completion);
+        search(
+                deliverAtMs,
+                0,
+                firstKey,
+                found -> finishRecall(found, false, completion),
+                completion);
+    }
+
+    @Override
+    public void recallAround(long deliverAtMs, long firstKey, Completion completion) {
+        search(
+                deliverAtMs,
+                RETRIES_MS,
+                firstKey,
+                found -> finishRecall(found, false, completion),
+                completion);
     }
 
     @Override
     public void recallIdempotently(long deliverAtMs, long firstKey, Completion completion) {
-        dispatcher.post(() -> doRecall(deliverAtMs, firstKey, true, completion), completion);
+        search(
+                deliverAtMs,
+                0,
+                firstKey,
+                found -> finishRecall(found, deliverAtMs > clock.wallMs(), completion),
+                completion);
     }
 
     @Override
     public void cancel(long deliverAtMs, long firstKey, Completion completion) {
-        // Under asynchronous replication, the message may be acknowledged but not applied yet.
-        Completion applied =
-                new Completion() {
-                    @Override
-                    public void committed() {
-                        dispatcher.post(
-                                () -> doCancel(deliverAtMs, firstKey, completion), completion);
-                    }
-
-                    @Override
-                    public void refused(Refusal refusal) {
-                        completion.refused(refusal);
-                    }
-                };
-        dispatcher.post(() -> pipeline.completeAfterCommit(applied), completion);
+        search(
+                deliverAtMs,
+                CANCEL_TOLERANCE_MS,
+                firstKey,
+                found -> finishRecall(nearest(found, deliverAtMs), true, completion),
+                completion);
     }
 
     @Override
@@ -184,17 +201,51 @@ public final class PendingWriter implements PendingCommands, GroupFeature {
         }
     }
 
-    private void doRecall(
-            long deliverAtMs, long firstKey, boolean isIdempotent, Completion completion) {
-        searches.add(
-                state.searchTimer(deliverAtMs, deliverAtMs, firstKey),
-                due -> finishRecall(due, isIdempotent && deliverAtMs > clock.wallMs(), completion),
-                completion);
+    private void search(
+            long deliverAtMs,
+            long toleranceMs,
+            long firstKey,
+            Consumer<List<DueEntry>> result,
+            Completion completion) {
+        long fromMs = Math.max(0, deliverAtMs - toleranceMs);
+        long toMs = deliverAtMs + toleranceMs;
+        Runnable start =
+                () -> searches.add(state.searchTimer(fromMs, toMs, firstKey), result, completion);
+        // Under asynchronous replication, a copy may be acknowledged but not applied yet.
+        Completion applied =
+                new Completion() {
+                    @Override
+                    public void committed() {
+                        dispatcher.post(start, completion);
+                    }
+
+                    @Override
+                    public void refused(Refusal refusal) {
+                        completion.refused(refusal);
+                    }
+                };
+        dispatcher.post(() -> pipeline.completeAfterCommit(applied), completion);
     }
 
-    private void finishRecall(@Nullable DueEntry due, boolean mayBeGone, Completion completion) {
-        if (due != null && !overlay.isEnded(due.position())) {
-            writeRecall(due);
+    /** The other times belong to other sends of a reused message object, which keeps its id. */
+    private static List<DueEntry> nearest(List<DueEntry> found, long timeMs) {
+        long nearestMs =
+                found.stream()
+                        .map(DueEntry::timeMs)
+                        .min(Comparator.comparingLong(each -> Math.abs(each - timeMs)))
+                        .orElse(timeMs);
+        return found.stream().filter(due -> due.timeMs() == nearestMs).toList();
+    }
+
+    private void finishRecall(List<DueEntry> found, boolean mayBeGone, Completion completion) {
+        List<DueEntry> pending =
+                found.stream()
+                        .filter(due ->
+                                state.at(due.position()) != null
+                                        && !overlay.isEnded(due.position()))
+                        .toList();
+        pending.forEach(this::writeRecall);
+        if (!pending.isEmpty()) {
             pipeline.complete(completion);
         } else if (mayBeGone) {
             pipeline.completeAfterCommit(completion);
@@ -204,21 +255,6 @@ public final class PendingWriter implements PendingCommands, GroupFeature {
                             Reason.OVER,
                             "no such scheduled message: it was already delivered or recalled"));
         }
-    }
-
-    private void doCancel(long deliverAtMs, long firstKey, Completion completion) {
-        long fromMs = Math.max(0, deliverAtMs - CANCEL_TOLERANCE_MS);
-        searches.add(
-                state.searchTimer(fromMs, deliverAtMs + CANCEL_TOLERANCE_MS, firstKey),
-                due -> finishCancel(due, completion),
-                completion);
-    }
-
-    private void finishCancel(@Nullable DueEntry due, Completion completion) {
-        if (due != null && !overlay.isEnded(due.position())) {
-            writeRecall(due);
-        }
-        pipeline.completeAfterCommit(completion);
     }
 
     private void writeRecall(DueEntry due) {

@@ -7,9 +7,8 @@ import io.waystation.broker.group.format.DueEntry;
 import io.waystation.broker.group.state.TimerIndex;
 import io.waystation.spi.env.SerialExecutor;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Queue;
 import java.util.function.Consumer;
 
@@ -38,7 +37,7 @@ final class TimerSearches {
     private int idleTicks;
 
     private record Request(
-            TimerIndex.Search search, Consumer<@Nullable DueEntry> result, Refusable refused) {}
+            TimerIndex.Search search, Consumer<List<DueEntry>> result, Refusable refused) {}
 
     TimerSearches(TimerIndex index, SerialExecutor executor, CommandDispatcher dispatcher) {
         this.index = index;
@@ -47,7 +46,7 @@ final class TimerSearches {
     }
 
     /** Passes the result to a receiver, which runs as a command, or refuses the search. */
-    void add(TimerIndex.Search search, Consumer<@Nullable DueEntry> result, Refusable refused) {
+    void add(TimerIndex.Search search, Consumer<List<DueEntry>> result, Refusable refused) {
         if (waiting.size() == WAITING_MAX) {
             refused.refused(Refusal.overloaded());
             return;
@@ -96,6 +95,7 @@ final class TimerSearches {
         }
         rowsLeft -= SEARCH_ROWS;
         if (search.isFinished()) {
+            rowsLeft -= SEARCH_ROWS * Math.max(0, search.found().size() - 1);
             request.result.accept(search.found());
         } else {
             // A long search must not hold up the short ones behind it.

@@ -95,7 +95,7 @@ public final class PendingState {
     }
 
     /**
-     * Starts a search for the scheduled message with the given first key hash that is due in the
+     * Starts a search for the scheduled messages with the given first key hash that are due in the
      * given range. It ignores the messages that are applied later.
      */
     public TimerIndex.Search searchTimer(long fromMs, long toMs, long firstKey) {

@@ -27,6 +27,9 @@ public final class TimerIndex {
     /** About 32 MiB of fingerprints, and twice that if all blocks have grown. */
     private static final int BLOCKS_MAX = 8_192;
 
+    /** Far more than the attempts of one send. It bounds the work of one recall. */
+    private static final int FOUND_MAX = 1_024;
+
     private final StateTable table;
 
     /** By the start of their ranges, which do not overlap. */
@@ -102,13 +105,13 @@ public final class TimerIndex {
         return rows;
     }
 
-    /** A search for the first message with a key that is due in a range of times. */
+    /** A search for the messages with a key that are due in a range of times. */
     public final class Search {
         private final long firstKey;
         private final long endPosition;
         private final DueEntry end;
         private DueEntry next;
-        private @Nullable DueEntry found;
+        private final List<DueEntry> found = new ArrayList<>();
 
         Search(long fromMs, long toMs, long firstKey, long endPosition) {
             this.firstKey = firstKey;
@@ -118,11 +121,11 @@ public final class TimerIndex {
         }
 
         public boolean isFinished() {
-            return found != null || next.compareTo(end) >= 0;
+            return found.size() == FOUND_MAX || next.compareTo(end) >= 0;
         }
 
-        /** Returns the message, which is pending as of the last step, or null. */
-        public @Nullable DueEntry found() {
+        /** Returns the messages by due time. Each was pending at the step that found it. */
+        public List<DueEntry> found() {
             return found;
         }
 
@@ -131,9 +134,10 @@ public final class TimerIndex {
             Map.Entry<DueEntry, Block> covering = covering(next);
             List<Row> rows = covering == null ? readNewBlock() : readKnown(covering.getValue());
             for (Row row : rows) {
-                if (row.firstKey == firstKey && row.due.position() < endPosition) {
-                    found = row.due;
-                    break;
+                if (row.firstKey == firstKey
+                        && row.due.position() < endPosition
+                        && found.size() < FOUND_MAX) {
+                    found.add(row.due);
                 }
             }
             return rows.size();

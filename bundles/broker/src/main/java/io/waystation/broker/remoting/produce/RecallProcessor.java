@@ -35,7 +35,9 @@ public final class RecallProcessor {
         }
         long key = KeyHash.of(handle.topic(), handle.uniqueKey());
         Recall recall = new Recall(channel, request, handle);
-        if (ClientCompatibility.isOwnClient(request)) {
+        if (handle.isRelative()) {
+            pendingCommands.recallAround(handle.deliverAtMs(), key, recall);
+        } else if (ClientCompatibility.isOwnClient(request)) {
             pendingCommands.recall(handle.deliverAtMs(), key, recall);
         } else {
             // RocketMQ's applications can repeat a recall whose response was lost.

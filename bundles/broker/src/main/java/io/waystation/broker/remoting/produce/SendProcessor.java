@@ -13,6 +13,7 @@ import io.waystation.broker.group.pending.PendingCommands;
 import io.waystation.broker.group.produce.SendCommand;
 import io.waystation.broker.group.produce.SendQueue;
 import io.waystation.broker.group.site.SiteGate;
+import io.waystation.broker.limits.ClientCompatibility;
 import io.waystation.broker.limits.PropertyLimit;
 import io.waystation.broker.rate.RateLimiter;
 import io.waystation.broker.remoting.BrokerContext;
@@ -217,7 +218,7 @@ public final class SendProcessor {
         sessions.producerSessions().registerSender(channel, session, header.producerGroup());
         if (header.batch()) {
             return new PendingSend(
-                    origin(channel, request, topic, DeliveryTime.NOW, null),
+                    new PendingSend.Origin(channel, request, context, differing, null, null),
                     topic,
                     header,
                     batch(channel, request, header, session));
@@ -271,10 +272,7 @@ public final class SendProcessor {
             draft.keyed(keys, keys.length);
         }
         return new PendingSend(
-                origin(channel, request, topic, deliverAtMs, scan.uniqueKey()),
-                topic,
-                header,
-                List.of(draft));
+                origin(channel, request, topic, deliverAtMs, scan), topic, header, List.of(draft));
     }
 
     private long deliverAtMs(PropertyScan scan) {
@@ -286,11 +284,20 @@ public final class SendProcessor {
             RemotingCommand request,
             String topic,
             long deliverAtMs,
-            @Nullable String uniqueKey) {
+            PropertyScan scan) {
+        String uniqueKey = scan.uniqueKey();
+        // A gateway computes the time anew when its client repeats a send with a key.
+        boolean isRelative =
+                deliverAtMs != DeliveryTime.NOW
+                        && (scan.hasRelativeDelay()
+                                || request.has(WaystationRequestCode.OWN_KEY_FIELD))
+                        && ClientCompatibility.hasUniqueIds(request);
         String recallHandle =
                 deliverAtMs == DeliveryTime.NOW || uniqueKey == null
                         ? null
-                        : new RecallHandle(topic, context.group(), deliverAtMs, uniqueKey).encode();
+                        : new RecallHandle(
+                                        topic, context.group(), deliverAtMs, uniqueKey, isRelative)
+                                .encode();
         return new PendingSend.Origin(
                 channel, request, context, differing, uniqueKey, recallHandle);
     }

@@ -72,6 +72,24 @@ final class TimerSearchTest {
     }
 
     @Test
+    void aRecallOrCancellationEndsEveryCopyThatIsDueAtTheSameTime() {
+        for (String key : List.of("k1", "k2")) {
+            schedule(dueMs, key);
+            // A reused message object with a relative delay has the same id.
+            schedule(dueMs + 900, key);
+        }
+        group.executor.run();
+        group.drainEvents();
+
+        recall(dueMs, "k1");
+        cancel(dueMs, "k2");
+        group.executor.run();
+
+        assertEquals(List.of(" done", " done"), group.drainEvents());
+        assertEquals(TIMERS, timers());
+    }
+
+    @Test
     void aSendDoesNotWaitForEarlierRecalls() {
         IntStream.range(0, 100).forEach(i -> recall(dueMs, "k" + (TIMERS - 1 - i)));
         group.send("T", 0, "now");

@@ -209,12 +209,29 @@ final class TimerTest {
         group.executor.run();
         recall(group.environment.wallMs() + 5_000, "k");
         group.executor.run();
-        assertEquals(List.of("k refused OVER"), group.drainEvents());
+        assertEquals(List.of(), group.drainEvents(), "the first one may still fail");
         group.advanceMs(6_000);
         group.store.log().hold(false);
         group.store.log().flush();
         group.executor.run();
-        assertEquals(List.of("k done"), group.drainEvents());
+        assertEquals(List.of("k done", "k refused OVER"), group.drainEvents());
+        assertEquals(List.of(), group.bodies("T", 1));
+    }
+
+    /** Asynchronous replication acknowledges a send before it is applied. */
+    @Test
+    void recallsACopyThatIsNotAppliedYet() {
+        long[] keys = {KeyHash.of("T", "k")};
+        group.send("T", 1, List.of(dueIn(5_000, "a").keyed(keys, 1)));
+        group.executor.run();
+        group.store.log().hold(true);
+        group.send("T", 1, List.of(dueIn(5_000, "a").keyed(keys, 1)));
+        group.executor.run();
+        recall(group.environment.wallMs() + 5_000, "k");
+        group.executor.run();
+        group.store.log().hold(false);
+        group.store.log().flush();
+        group.advanceMs(6_000);
         assertEquals(List.of(), group.bodies("T", 1));
     }
 

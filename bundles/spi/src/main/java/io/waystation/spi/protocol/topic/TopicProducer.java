@@ -58,7 +58,11 @@ public interface TopicProducer {
     CompletionStage<Void> endTransaction(
             String topic, String messageId, String transactionId, boolean isCommit, long timeoutMs);
 
-    /** Cancels a scheduled message before its delivery, and returns its id. */
+    /**
+     * Cancels a scheduled message before its delivery, and returns its id. It also cancels the
+     * copies that retries have stored, and fails with {@code IN_DOUBT} if another broker group of
+     * the topic does not respond.
+     */
     CompletionStage<String> recall(String topic, String recallHandle, long timeoutMs);
 
     /**
