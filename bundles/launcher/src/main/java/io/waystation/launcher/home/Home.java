@@ -4,6 +4,7 @@ import io.waystation.launcher.host.FileErrors;
 import io.waystation.launcherapi.PendingSetup;
 import io.waystation.spi.access.ClientAccess;
 import io.waystation.spi.certificate.ClientCertificates;
+import io.waystation.spi.file.Marker;
 import io.waystation.spi.secret.KeyRing;
 import io.waystation.spi.site.SiteConfigurations;
 import io.waystation.spi.transport.ClusterSecret;
@@ -131,9 +132,9 @@ public record Home(Path root) {
                             && !target.endsWith(ClusterSecret.FILE)
                             && !target.getFileName().toString().startsWith(KeyRing.FILE)
                             && !target.endsWith(SiteConfigurations.FILE)
-                            && !target.endsWith(ClientCertificates.MARKER)
                             && !target.endsWith(ClientCertificates.NODE_FILE)
-                            && !target.endsWith(ClientAccess.MARKER)) {
+                            && Stream.of(Marker.values())
+                                    .noneMatch(marker -> marker.of(data()).equals(target))) {
                         Files.copy(source, target);
                     }
                 }

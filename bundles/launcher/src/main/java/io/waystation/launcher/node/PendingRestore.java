@@ -73,8 +73,7 @@ final class PendingRestore {
                     LOG.info("Restoring from {}", source.id());
                     NativeLibraries.chooseDirectory(container);
                     try {
-                        List<Restore.Verified> _ =
-                                restore.run(source, null, Restore.DEFAULT_OFFSET_GAP, null);
+                        List<Restore.Verified> _ = restore.run(source, null, null, null);
                     } finally {
                         NativeLibraries.cleanUp();
                     }

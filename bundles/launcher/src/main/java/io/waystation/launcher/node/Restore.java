@@ -29,6 +29,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -43,15 +44,6 @@ import java.util.stream.Stream;
  */
 public record Restore(Home home, Settings settings, List<RestoredGroup> unlisted) {
     private static final String MEMBERS = ".members";
-
-    /**
-     * The number of offsets to skip after the restored messages, unless the operator specifies
-     * another. A site failover uses the same gap. It is assumed to exceed the number of messages
-     * written since the backup, so that no offset is reused.
-     */
-    public static final long DEFAULT_OFFSET_GAP = 1L << 44;
-
-    private static final String TLS_STATE = "tls/cluster.properties";
 
     private static final List<String> CLUSTER_DATA =
             List.of(
@@ -248,6 +240,31 @@ public record Restore(Home home, Settings settings, List<RestoredGroup> unlisted
         return new Verified(RestorePoint.at(until, backup, base.orElse(null)), messages);
     }
 
+    /**
+     * Returns how far beyond the backup new offsets start. An earlier restore or a site failover
+     * may have used the default gap already, and a running consumer would then skip new messages.
+     * The nodes of a cluster must all use the same gap, so they cannot widen it on their own.
+     *
+     * @param requested the operator's gap, if any; one below the default is not checked
+     */
+    public long offsetGap(RestorePoint point, @Nullable Long requested) {
+        String group = group(point.backup().origin());
+        List<Path> stores =
+                Directories.list(home.groups()).stream()
+                        .filter(store -> (store.getFileName() + ".").startsWith(group + "."))
+                        .toList();
+        long needed = point.gapBeyond(stores);
+        boolean isAlone = ((String[]) settings.value("cluster.nodes")).length <= 1;
+        long gap =
+                Objects.requireNonNullElse(requested, isAlone ? needed : RestorePoint.OFFSET_GAP);
+        if (gap >= RestorePoint.OFFSET_GAP && gap < needed) {
+            throw new StartException(
+                    "Group %s has been restored or failed over since the backup, so its offsets would be reused. Nothing was changed. Add --offset-gap %d, and use it on all nodes, also on those that you have restored already"
+                            .formatted(group, needed));
+        }
+        return gap;
+    }
+
     /** Completes an earlier restore that was decided, as the next start would. */
     public void completeEarlier() throws IOException {
         new RestoreSwitch(home).runIfDecided();
@@ -257,12 +274,13 @@ public record Restore(Home home, Settings settings, List<RestoredGroup> unlisted
      * Stages this node's groups, and installs them with the {@link RestoreSwitch}. A failure before
      * the switch changes nothing.
      *
+     * @param offsetGap see {@link #offsetGap}
      * @param saved the users and settings to import at the next start; null keeps the current ones
      */
     public List<Verified> run(
             BackupSource source,
             @Nullable Instant until,
-            long offsetGap,
+            @Nullable Long offsetGap,
             @Nullable BackupSettings saved)
             throws IOException {
         RestoreSwitch installer = new RestoreSwitch(home);
@@ -273,11 +291,10 @@ public record Restore(Home home, Settings settings, List<RestoredGroup> unlisted
             Directories.create(draft.content().resolve("groups"));
             for (BackupOrigin backup : select(source.groups())) {
                 groups.add(verify(source, backup.group(), until, scratch));
-                groups.getLast()
-                        .point()
-                        .restoreTo(
-                                draft.content().resolve("groups").resolve(group(backup)),
-                                offsetGap);
+                RestorePoint point = groups.getLast().point();
+                point.restoreTo(
+                        draft.content().resolve("groups").resolve(group(backup)),
+                        offsetGap(point, offsetGap));
                 Directories.delete(scratch);
             }
             stageState(draft.content(), saved);
@@ -308,15 +325,13 @@ public record Restore(Home home, Settings settings, List<RestoredGroup> unlisted
             configuration.keySet().removeIf(key -> key.endsWith(MEMBERS));
             new BackupSettings(saved.values(), configuration, "")
                     .write(content.resolve(BackupSettings.PENDING), "");
-            stageTls(content.resolve(TLS_STATE), saved);
+            stageTls(content.resolve(StagedRestore.TLS), saved);
         }
     }
 
-    /** A node that has lost its CA and TLS mode would otherwise start in plaintext. */
-    private void stageTls(Path file, BackupSettings saved) throws IOException {
+    private static void stageTls(Path file, BackupSettings saved) throws IOException {
         String state = new ObjectMapper().readTree(saved.cluster()).path("tls").asText();
-        if (!state.isEmpty() && Files.notExists(home.data().resolve(TLS_STATE))) {
-            Directories.create(file.resolveSibling(""));
+        if (!state.isEmpty()) {
             DurableFiles.replace(
                     file,
                     state.getBytes(StandardCharsets.UTF_8),

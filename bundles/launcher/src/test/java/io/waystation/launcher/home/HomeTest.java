@@ -23,6 +23,7 @@ class HomeTest {
                         "logback.xml",
                         "cluster.membership",
                         "access-control.enabled",
+                        "tls.enforced",
                         "site-configuration")) {
             Files.createFile(installation.etc().resolve(file));
         }

@@ -22,6 +22,9 @@ public record StagedRestore(Path data) {
     /** The name of the file in a restored store that makes it drop its link to another site. */
     public static final String UNLINK = "restore-unlink";
 
+    /** The name of the file with the backup's CA and TLS mode, for a node that has lost its own. */
+    public static final String TLS = "restore-tls";
+
     /** Returns the directory that holds all of these files. */
     public Path directory() {
         return data.resolve("restore-staged");

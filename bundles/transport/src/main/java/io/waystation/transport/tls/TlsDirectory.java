@@ -74,10 +74,7 @@ final class TlsDirectory {
     private volatile String problem = "";
 
     TlsDirectory(TlsSetup setup) {
-        this(
-                setup,
-                setup.directory(),
-                new EncryptedFiles(new KeyRing(setup.directory().resolveSibling(""))));
+        this(setup, setup.directory(), new EncryptedFiles(new KeyRing(setup.data())));
     }
 
     /** Returns the same node's files in another directory. */

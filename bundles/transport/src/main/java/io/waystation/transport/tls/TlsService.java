@@ -6,6 +6,7 @@ import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.env.BackgroundExecutor;
+import io.waystation.spi.file.Marker;
 import io.waystation.spi.text.Text;
 import io.waystation.spi.tls.NodeTls;
 import io.waystation.spi.tls.Pem;
@@ -52,9 +53,10 @@ public final class TlsService implements NodeTls, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(TlsService.class);
     private static final String CA_LOCKED =
-            "The cluster CA's key cannot be decrypted, so this node presents a certificate that"
-                + " clients do not trust. Start a node that has the CA, put etc/secrets.keys back,"
-                + " or run 'waystation secrets unlock'. If the key is lost, rotate the CA";
+            "The cluster CA's key is lost or cannot be decrypted, so this node presents a"
+                    + " certificate that clients do not trust. Start a node that has the CA, put"
+                    + " etc/secrets.keys back, or run 'waystation secrets unlock'. If it is lost,"
+                    + " restore a backup or replace the CA";
 
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
@@ -91,7 +93,8 @@ public final class TlsService implements NodeTls, AutoCloseable {
         this.clock = clock;
         directory = new TlsDirectory(setup);
         configured = ConfiguredKeys.watch(setup, clock);
-        apply(directory.withUnlocked(directory.readState()));
+        LostState lost = new LostState(directory, setup.data(), clock);
+        apply(directory.withUnlocked(lost.orReplacement(directory.readState())));
     }
 
     /**
@@ -211,6 +214,10 @@ public final class TlsService implements NodeTls, AutoCloseable {
     private void publish(TlsSnapshot next) {
         if (!Objects.equals(next.state(), view.state())) {
             directory.writeState(next.state());
+            Marker.TLS.update(
+                    setup.data(),
+                    next.state() != null && next.state().mode() == TlsPolicy.ENFORCING,
+                    LOG::warn);
         }
         boolean isEnabled = next.mode() != TlsPolicy.DISABLED;
         directory.write(

@@ -36,6 +36,10 @@ public record TlsSetup(
         Set<String> advertised,
         Set<String> listed) {
 
+    Path data() {
+        return directory.resolveSibling("");
+    }
+
     /**
      * Returns the hosts that this node's certificate must name. The other {@link #hosts} are
      * omitted if the CA does not permit them.

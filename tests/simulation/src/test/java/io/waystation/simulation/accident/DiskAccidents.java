@@ -1,5 +1,6 @@
 package io.waystation.simulation.accident;
 
+import io.waystation.simulation.embedded.NodeApi;
 import io.waystation.system.server.DiskImage;
 
 import org.junit.jupiter.api.function.Executable;
@@ -14,6 +15,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Injects disk faults into nodes. If a fault destroys the last copy of a message, records that in
@@ -91,14 +94,32 @@ final class DiskAccidents {
                 nodes,
                 () -> {
                     deployment.listAllNodes();
-                    for (String node : nodes) {
-                        deployment
-                                .node(node)
-                                .execute("backup", "restore", backup.toString(), "--replace");
-                    }
+                    restore(nodes, backup, 1L << 44);
                 });
         // The quarantine keeps a damaged store, whose messages must not count as surviving.
         nodes.forEach(damaged::remove);
+    }
+
+    /** Starts over with a wider gap if a node asks for one, as an operator would. */
+    private void restore(List<String> nodes, Path backup, long gap) throws IOException {
+        try {
+            for (String node : nodes) {
+                deployment
+                        .node(node)
+                        .execute(
+                                "backup",
+                                "restore",
+                                backup.toString(),
+                                "--replace",
+                                "--offset-gap=" + gap);
+            }
+        } catch (NodeApi.Refused e) {
+            Matcher wider = Pattern.compile("Add --offset-gap (\\d+)").matcher(e.getMessage());
+            if (!wider.find()) {
+                throw e;
+            }
+            restore(nodes, backup, Long.parseLong(wider.group(1)));
+        }
     }
 
     void repaired() {

@@ -1,5 +1,7 @@
 package io.waystation.simulation.restore;
 
+import static io.waystation.simulation.restore.ClusterRestoreTest.assertRefused;
+
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -17,8 +19,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Tests that the restore of a stopped node keeps the messages that it replaces. */
 @Tag("full")
@@ -46,8 +50,9 @@ final class ReplacingRestoreTest {
                 Restores.backUpCluster(cluster, backup);
             }
 
+            List<Long> offsets = new ArrayList<>();
             for (String body : List.of("first", "second")) {
-                cluster.send(body);
+                offsets.add(cluster.send(body));
                 if (route.equals("api")) {
                     cluster.admin()
                             .post(
@@ -66,7 +71,7 @@ final class ReplacingRestoreTest {
                 cluster.start(0);
             }
 
-            cluster.send("later");
+            assertTrue(cluster.send("later") > offsets.getLast(), "An offset was reused");
             cluster.assertMessages("saved", "later");
             cluster.await(
                     "both replaced stores",
@@ -75,6 +80,40 @@ final class ReplacingRestoreTest {
                                     .get("/quarantine")
                                     .findValuesAsText("messages")
                                     .equals(List.of("2", "2")));
+        }
+    }
+
+    @Test
+    void aSecondRestoreOfSeveralNodesNamesTheGapThatReusesNoOffset(@TempDir Path directory)
+            throws Exception {
+        try (EmbeddedCluster cluster = new EmbeddedCluster(directory, Shape.LISTED, 3, Map.of())) {
+            Path backup = directory.resolve("backup");
+            cluster.send("saved");
+            Restores.backUpNode(cluster, backup);
+            restoreAll(cluster, backup.toString());
+            cluster.send("lost");
+            long used = cluster.send("also lost");
+
+            String gap = Long.toString(2L << 44);
+            assertRefused("--offset-gap " + gap, () -> restoreAll(cluster, backup.toString()));
+            restoreAll(cluster, backup.toString(), "--offset-gap", gap);
+
+            assertTrue(cluster.send("later") > used, "An offset was reused");
+            cluster.assertMessages("saved", "later");
+        }
+    }
+
+    private static void restoreAll(EmbeddedCluster cluster, String... arguments) throws Exception {
+        for (EmbeddedNode node : cluster.nodes) {
+            node.stop();
+        }
+        for (EmbeddedNode node : cluster.nodes) {
+            node.execute(
+                    Stream.concat(Stream.of("backup", "restore", "--replace"), Stream.of(arguments))
+                            .toArray(String[]::new));
+        }
+        for (int node = 0; node < cluster.nodes.size(); node++) {
+            cluster.start(node);
         }
     }
 

@@ -14,6 +14,7 @@ import io.waystation.simulation.embedded.EmbeddedCluster.Shape;
 import io.waystation.simulation.embedded.EmbeddedNode;
 import io.waystation.simulation.embedded.NodeApi;
 import io.waystation.spi.store.BackupSettings;
+import io.waystation.store.lmdb.env.Directories;
 import io.waystation.wire.ResponseCode;
 
 import org.junit.jupiter.api.Tag;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -128,6 +130,41 @@ final class RestoredAccessTest {
             assertEquals("permissive", after.path("mode").asText());
             assertEquals(before.path("trustPem"), after.path("trustPem"));
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"permissive", "enforcing"})
+    void aNodeThatLosesItsDataKeepsEnforcingTls(String modeOfBackup) throws Exception {
+        try (EmbeddedCluster cluster =
+                new EmbeddedCluster(directory, Shape.STANDALONE, 1, ONE_COPY)) {
+            EmbeddedNode node = cluster.nodes.getFirst();
+            cluster.send("kept");
+            cluster.admin().put("/tls/mode", Map.of("mode", modeOfBackup));
+            Restores.backUpNode(cluster, directory.resolve("backup"));
+            cluster.admin().put("/tls/mode", Map.of("mode", "enforcing"));
+            JsonNode authority = cluster.admin().get("/tls").path("trustPem");
+
+            loseData(cluster);
+            assertEquals("enforcing", node.api().get("/tls").path("mode").asText());
+            cluster.await(
+                    "the alarm",
+                    () -> node.api().get("/alarms").toString().contains("TLS_CA_LOCKED"));
+
+            restoreOffline(cluster, "--replace", "--settings");
+            assertEquals("enforcing", cluster.admin().get("/tls").path("mode").asText());
+            assertEquals(authority, cluster.admin().get("/tls").path("trustPem"));
+
+            cluster.admin().put("/tls/mode", Map.of("mode", "disabled"));
+            loseData(cluster);
+            assertEquals("disabled", node.api().get("/tls").path("mode").asText());
+        }
+    }
+
+    private void loseData(EmbeddedCluster cluster) throws Exception {
+        EmbeddedNode node = cluster.nodes.getFirst();
+        node.stop();
+        Directories.delete(node.data());
+        cluster.start(0);
     }
 
     private void restoreOffline(EmbeddedCluster cluster, String... options) throws Exception {

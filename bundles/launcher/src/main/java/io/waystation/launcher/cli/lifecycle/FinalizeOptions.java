@@ -8,6 +8,7 @@ import io.waystation.launcher.cli.GlobalOptions;
 import io.waystation.spi.access.ClientAccess;
 import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.cluster.UpgradeChoice;
+import io.waystation.spi.file.Marker;
 import io.waystation.spi.site.SiteConfiguration;
 import io.waystation.spi.text.Text;
 
@@ -17,7 +18,6 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -110,7 +110,7 @@ final class FinalizeOptions {
         try {
             return client.get("/access-control").path("on").asBoolean();
         } catch (ApiException _) {
-            return Files.exists(GlobalOptions.of(spec).home().root().resolve(ClientAccess.MARKER));
+            return Marker.ACCESS_CONTROL.isSet(GlobalOptions.of(spec).home().data());
         }
     }
 }

@@ -5,8 +5,7 @@ import io.waystation.controller.KeyValues;
 import io.waystation.management.core.state.ImageStorage;
 import io.waystation.management.core.state.MetadataImage;
 import io.waystation.management.core.state.Setting;
-import io.waystation.spi.access.ClientAccess;
-import io.waystation.spi.certificate.ClientCertificates;
+import io.waystation.spi.file.Marker;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,10 +43,11 @@ record StartupImage(Path data, boolean isStandalone) {
             assumed.put(Setting.PROTOCOLS.key(), "none");
         }
         KeyValues documents = image.documents();
-        if (overrules(ClientAccess.MARKER, documents.withPrefix(DocumentType.CLIENT_USER.key()))) {
+        if (overrules(
+                Marker.ACCESS_CONTROL, documents.withPrefix(DocumentType.CLIENT_USER.key()))) {
             assumed.put(CONTROL, "on");
         }
-        if (overrules(ClientCertificates.MARKER, documents.withPrefix(MODE))) {
+        if (overrules(Marker.CLIENT_CERTIFICATES, documents.withPrefix(MODE))) {
             assumed.put(MODE, "required");
         }
         return image.with(
@@ -58,8 +58,8 @@ record StartupImage(Path data, boolean isStandalone) {
      * A cluster node's image can be older than a marker, and the controller soon decides. A
      * standalone node's image is the authority, if it has the entries in question.
      */
-    private boolean overrules(String marker, Map<String, String> entries) {
-        return Files.exists(data.resolveSibling(marker)) && (!isStandalone || entries.isEmpty());
+    private boolean overrules(Marker marker, Map<String, String> entries) {
+        return marker.isSet(data) && (!isStandalone || entries.isEmpty());
     }
 
     /**

@@ -97,9 +97,11 @@ record NodePlan(Map<String, String> now) {
      */
     private Map<String, String> reachable(String address) {
         boolean isLocal = isLocal(address);
+        // An operator who has bound the node to one network means to keep it off the others.
+        String exposed = isLocal(of(BIND)) ? EVERYWHERE : of(BIND);
         return Map.of(
                 BIND,
-                isLocal ? address : EVERYWHERE,
+                isLocal ? address : exposed,
                 ADVERTISED,
                 isLocal ? "" : address,
                 CONSOLE,

@@ -26,6 +26,7 @@ import io.waystation.spi.access.RateLimit;
 import io.waystation.spi.alarm.NodeAlarmSource;
 import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.env.BackgroundExecutor;
+import io.waystation.spi.file.Marker;
 import io.waystation.spi.store.BackupSettings;
 import io.waystation.spi.transport.NodeTransport;
 import io.waystation.wire.Credentials;
@@ -88,12 +89,11 @@ public final class NodeAccess implements ClientAccess, NodeAlarmSource {
 
     private static final Duration SETUP_POLL_INTERVAL = Duration.ofMillis(200);
 
-    private final Path data;
     private final SetupGuard setup;
     private final NetworkGuard guard;
     private final BackgroundExecutor setupPoller =
             new BackgroundExecutor("setup-guard", 1, (name, e) -> LOG.error("{} failed", name, e));
-    private final AccessMarker marker;
+    private final Path data;
     private final NodeKeysFile nodeKeys;
     private final CertificateFiles certificateFiles;
     private final NodeCertificates certificates =
@@ -177,11 +177,10 @@ public final class NodeAccess implements ClientAccess, NodeAlarmSource {
                         data,
                         InstantSource.system(),
                         store.isStandalone() ? () -> {} : startManagement);
-        this.data = data;
         this.store = store;
         this.guard = guard;
         setup = new SetupGuard(data.resolveSibling(""));
-        marker = new AccessMarker(data.resolveSibling(ClientAccess.MARKER));
+        this.data = data;
         certificateFiles = new CertificateFiles(data);
         nodeKeys = new NodeKeysFile(data);
         // With a reader of its own, another feature's damaged secret does not lock clients out.
@@ -420,11 +419,7 @@ public final class NodeAccess implements ClientAccess, NodeAlarmSource {
     /** Updates the markers, and the credentials of local commands. */
     private void writeFiles() {
         Map<String, String> values = inForce.stored().values();
-        if (StoredClientUsers.isOn(values)) {
-            marker.set();
-        } else {
-            marker.clear();
-        }
+        Marker.ACCESS_CONTROL.update(data, StoredClientUsers.isOn(values), LOG::warn);
         certificateFiles.write(inForce.plain().values());
         try {
             own.ifPresent(keys -> nodeKeys.write(keys, values));

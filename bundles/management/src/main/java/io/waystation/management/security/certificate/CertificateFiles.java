@@ -5,6 +5,7 @@ import io.waystation.management.ManagementException;
 import io.waystation.management.core.state.SecretFile;
 import io.waystation.spi.certificate.ClientCertificates;
 import io.waystation.spi.file.DurableFiles;
+import io.waystation.spi.file.Marker;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,7 +33,7 @@ public record CertificateFiles(Path data) {
      */
     public void write(Map<String, String> shared) {
         CertificateMode mode = StoredCertificates.mode(shared);
-        writeMarker(mode == CertificateMode.REQUIRED);
+        Marker.CLIENT_CERTIFICATES.update(data, mode == CertificateMode.REQUIRED, LOG::warn);
         Path etc = data.resolveSibling("etc");
         Path file =
                 Files.isWritable(etc)
@@ -54,29 +55,5 @@ public record CertificateFiles(Path data) {
                     file,
                     e.toString());
         }
-    }
-
-    /** Only logs a failure, because the marker's directory may be read-only. */
-    private void writeMarker(boolean isRequired) {
-        try {
-            if (isRequired && !Files.exists(marker())) {
-                DurableFiles.replace(
-                        marker(),
-                        "# Written by Waystation. Client certificates are required: if their rules"
-                                + " are lost, this node refuses all clients.\n");
-            } else if (!isRequired && Files.exists(marker())) {
-                DurableFiles.delete(marker());
-            }
-        } catch (IOException e) {
-            LOG.warn(
-                    "Failed to update {}, which keeps client certificates required if the data"
-                            + " directory is lost: {}",
-                    marker(),
-                    e.toString());
-        }
-    }
-
-    private Path marker() {
-        return data.resolveSibling(ClientCertificates.MARKER);
     }
 }

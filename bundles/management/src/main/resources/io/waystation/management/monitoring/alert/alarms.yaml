@@ -1703,11 +1703,11 @@
   en:
     title: Cluster CA locked
     message: Node {node} lacks the key of the cluster CA, and cannot issue certificates
-    remedy: Start a node that has the key, or enter the recovery passphrase.
+    remedy: Start a node that has the key, or enter the recovery passphrase. If the CA is lost, restore a backup or replace the CA.
   zh:
     title: 无法解密集群 CA
     message: 节点 {node} 缺少集群 CA 的密钥，无法签发证书
-    remedy: 请启动持有密钥的节点，或输入恢复口令。
+    remedy: 请启动持有密钥的节点，或输入恢复口令。如果 CA 已丢失，请恢复备份或更换 CA。
   page: secrets
   command: waystation secrets unlock
   manual: tasks/secrets.md#a-lost-key

@@ -55,6 +55,17 @@ final class NodePlanTest {
     }
 
     @Test
+    void nodeThatIsBoundToOneNetworkStaysThere() {
+        Map<String, String> bound = new TreeMap<>(FIRST);
+        bound.put("bind.address", "10.9.0.4");
+
+        Map<String, String> after = after(bound, choice("n1", "host4", "sync", ""));
+
+        assertEquals("10.9.0.4", after.get("bind.address"));
+        assertEquals("host4", after.get("advertised.address"));
+    }
+
+    @Test
     void newClusterStartsWithOneNodeAndKeepsItsGroup() {
         assertEquals(
                 Map.ofEntries(

@@ -8,6 +8,7 @@ import io.waystation.spi.log.FrameKind;
 import io.waystation.spi.log.LogFrame;
 import io.waystation.spi.store.RestoreLog;
 import io.waystation.store.lmdb.env.Directories;
+import io.waystation.store.lmdb.segment.SegmentRow;
 import io.waystation.store.lmdb.segment.StoredEnd;
 
 import org.jspecify.annotations.Nullable;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -25,6 +27,13 @@ import java.util.function.Predicate;
  * backups and the arguments, so replicas that are restored separately are identical. Immutable.
  */
 public final class RestorePoint {
+    /**
+     * The number of offsets to skip after the restored messages, unless the operator specifies
+     * another. A site failover uses the same gap. It is assumed to exceed the number of messages
+     * written since the backup, so that no offset is reused.
+     */
+    public static final long OFFSET_GAP = 1L << 44;
+
     private final Backup backup;
     private final @Nullable Backup snapshot;
     private final End end;
@@ -177,6 +186,20 @@ public final class RestorePoint {
     }
 
     /**
+     * Returns the smallest multiple of {@link #OFFSET_GAP} that leads at least half of it beyond
+     * the backup and the given stores. It reads only the names of their segments, because they may
+     * be damaged.
+     */
+    public long gapBeyond(List<Path> stores) {
+        long used =
+                stores.stream()
+                        .flatMap(store -> Directories.list(store.resolve("segments")).stream())
+                        .mapToLong(segment -> SegmentRow.of(segment).basePosition())
+                        .reduce(backup.position(), Math::max);
+        return Math.ceilDiv(used - backup.position() + OFFSET_GAP / 2, OFFSET_GAP) * OFFSET_GAP;
+    }
+
+    /**
      * Restores a store to this restore point, as {@link Backup#restoreTo} does for a whole backup.
      * When the broker opens the store, it replays the frames that are newer than the snapshot.
      *
@@ -185,7 +208,9 @@ public final class RestorePoint {
      *     were assigned after it
      */
     public void restoreTo(Path store, long offsetGap) {
-        restoreTo(store, offsetGap, 0);
+        // Each earlier restore that the gap skips has raised the promotion number, and clients
+        // ignore a route with a lower one.
+        restoreTo(store, offsetGap, end.term.promotion() + (int) (offsetGap / OFFSET_GAP));
     }
 
     /** Restores a store whose final term has at least the given promotion number. */

@@ -13,9 +13,8 @@ import io.waystation.launcher.home.StartException;
 import io.waystation.launcher.node.DataOwner;
 import io.waystation.launcher.node.Restore;
 import io.waystation.launcher.node.StoredBackups;
-import io.waystation.spi.access.ClientAccess;
-import io.waystation.spi.certificate.ClientCertificates;
 import io.waystation.spi.file.DurableFiles;
+import io.waystation.spi.file.Marker;
 import io.waystation.spi.store.BackupOrigin;
 import io.waystation.spi.store.BackupSettings;
 import io.waystation.spi.store.BackupSource;
@@ -49,7 +48,7 @@ import java.util.concurrent.Callable;
             "To restore a cluster, stop all nodes, run the same command on each, then start them."
         })
 final class RestoreCommand implements Callable<Integer> {
-    private static final long OFFSET_GAP_MAX = 1L << 50;
+    private static final long OFFSET_GAP_MAX = 1L << 56;
 
     @Mixin private SourceOptions from = new SourceOptions();
 
@@ -81,7 +80,8 @@ final class RestoreCommand implements Callable<Integer> {
             paramLabel = "N",
             description =
                     "New offsets start this far beyond the backup; 0 reuses the offsets of lost"
-                            + " messages. Default: 2^44.")
+                        + " messages. Default: 2^44, or a multiple that leads beyond the replaced"
+                        + " data.")
     private @Nullable Long offsetGap;
 
     @Option(
@@ -179,14 +179,15 @@ final class RestoreCommand implements Callable<Integer> {
         replaced.forEach(path -> System.err.println("To be replaced: " + path));
         List<BackupOrigin> hosted = restore.select(source.groups());
         if (isDryRun) {
-            print(restore, from.verify(source, hosted, time()));
+            List<Restore.Verified> groups = from.verify(source, hosted, time());
+            print(restore, groups);
+            groups.forEach(group -> restore.offsetGap(group.point(), offsetGap));
             return;
         }
-        long gap = Objects.requireNonNullElse(offsetGap, Restore.DEFAULT_OFFSET_GAP);
-        print(restore, restore.run(source, time(), gap, saved));
+        print(restore, restore.run(source, time(), offsetGap, saved));
         if (Boolean.FALSE.equals(withSettings)) {
-            DurableFiles.delete(restore.home().root().resolve(ClientAccess.MARKER));
-            DurableFiles.delete(restore.home().root().resolve(ClientCertificates.MARKER));
+            DurableFiles.delete(Marker.ACCESS_CONTROL.of(restore.home().data()));
+            DurableFiles.delete(Marker.CLIENT_CERTIFICATES.of(restore.home().data()));
         }
         restore.audit(source);
         hosted.forEach(backup -> System.err.println("Restored " + restore.target(backup)));
@@ -235,13 +236,19 @@ final class RestoreCommand implements Callable<Integer> {
             return null;
         }
         // A stopped node cannot tell its own backups, in which revoked keys would still be valid.
-        return withSettings == null && !restore.isNewNode() ? keepingAccounts(saved) : saved;
+        if (withSettings == null && !restore.isNewNode()) {
+            return keepingAccounts(saved);
+        }
+        System.err.println(
+                "The accounts, API tokens and client users of the backup apply. Revoke again those"
+                        + " that were revoked after it was taken");
+        return saved;
     }
 
     private static BackupSettings keepingAccounts(BackupSettings saved) {
         System.err.println(
-                "The current accounts, API tokens, client users and console settings stay. To"
-                        + " restore those of the backup, add --settings");
+                "The current accounts, API tokens, client users and console settings stay. Those of"
+                        + " the backup apply only if the node has none, or if you add --settings");
         Map<String, String> values = new TreeMap<>(saved.values());
         values.put(BackupSettings.KEEP_ACCOUNTS, "true");
         return new BackupSettings(
