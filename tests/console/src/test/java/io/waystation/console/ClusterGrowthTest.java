@@ -60,8 +60,9 @@ final class ClusterGrowthTest {
             hosts.start(List.of("n1"));
             Optional<Credentials> keys = Optional.of(createCluster());
             hosts.start(List.of("n2"));
-            String firstToken = joinAfterMistakes();
-            joinAfterReusingAName(firstToken);
+            String earlyToken = wizard().copyJoinToken();
+            joinAfterMistakes();
+            joinAfterReusingAName(earlyToken);
             hosts.await("n1", "topic create orders --queues 2", _ -> true);
             TlsOptions tls = LocalTrust.of(hosts.home("n1").resolve("data")).clientTls();
             try (AcknowledgedMessages messages =
@@ -133,7 +134,7 @@ final class ClusterGrowthTest {
             return wizard().saveCluster("n1", "/add-node");
         }
 
-        private String joinAfterMistakes() {
+        private void joinAfterMistakes() {
             String token = wizard().copyJoinToken();
             browser.seeText("#milestones", "Nodes joined and reachable: 1 of 3");
             browser.picture("first-cluster-token", "#growth");
@@ -156,13 +157,16 @@ final class ClusterGrowthTest {
             browser.picture("join-mistakes");
             wizard().enterNode("n2", "zone-b", NamedHosts.hostName("n2"));
             wizard().awaitJoin("n2", "n1");
-            return token;
         }
 
-        /** The first token does not know n2, so only the restart can detect the name's reuse. */
-        private void joinAfterReusingAName(String firstToken) throws IOException {
+        /** The early token does not know n2, so only the restart can detect the name's reuse. */
+        private void joinAfterReusingAName(String earlyToken) throws IOException {
             hosts.start(List.of("n3"));
-            wizard().enterSecrets("n3", firstToken);
+            browser.moveTo(hosts.consoleUrl("n3"));
+            browser.go("/");
+            browser.click("#join-cluster");
+            browser.typeArea("#join-token", earlyToken);
+            browser.type("#code", ConsoleNode.setupCode(hosts.home("n3")));
             browser.click("#next");
             wizard().enterNode("n2", "zone-c", NamedHosts.hostName("n3"));
             browser.click("#join");

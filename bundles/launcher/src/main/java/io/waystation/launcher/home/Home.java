@@ -86,15 +86,21 @@ public record Home(Path root) {
      */
     public Path clientKeys() {
         Path inData = data().resolve(CLIENT_KEYS_FILE);
-        return Files.exists(inData) ? inData : KeyRing.outside(data(), CLIENT_KEYS_FILE);
+        return Files.exists(inData) ? inData : outsideData(CLIENT_KEYS_FILE);
+    }
+
+    /** A command may be able to write to {@code etc} although the node cannot. */
+    private Path outsideData(String name) {
+        Path expected = KeyRing.outside(data(), name);
+        return Files.notExists(expected) && Files.exists(root.resolve(name))
+                ? root.resolve(name)
+                : expected;
     }
 
     /** Returns {@link #clientKeys}, or what a node on a network has until a client user exists. */
     public Path commandKeys() {
         Path stored = clientKeys();
-        return Files.exists(stored)
-                ? stored
-                : KeyRing.outside(data(), ClientAccess.PROVISIONAL_KEYS);
+        return Files.exists(stored) ? stored : outsideData(ClientAccess.PROVISIONAL_KEYS);
     }
 
     /** Returns the file that exists until a set-up from the environment has succeeded. */

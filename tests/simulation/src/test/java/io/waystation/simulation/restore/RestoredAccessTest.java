@@ -124,9 +124,11 @@ final class RestoredAccessTest {
             backUp(lost);
         }
         try (EmbeddedCluster cluster = new EmbeddedCluster(directory, Shape.LISTED, 1, ONE_COPY)) {
-            restoreOffline(cluster, "--replace");
+            restoreOffline(cluster, "--replace", "--settings");
 
             JsonNode after = cluster.admin().get("/tls");
+            assertEquals(
+                    "separate", cluster.admin().get("/settings").path("GRPC_NAMESPACES").asText());
             assertEquals("permissive", after.path("mode").asText());
             assertEquals(before.path("trustPem"), after.path("trustPem"));
         }

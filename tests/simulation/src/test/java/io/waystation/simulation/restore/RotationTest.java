@@ -176,7 +176,7 @@ final class RotationTest {
             List<String> rotated = transport(first).acceptedSecrets();
             cluster.admin().delete("/client-users/shop");
 
-            Restores.start(cluster, Map.of("target", target));
+            Restores.start(cluster, Map.of("target", target, "keepAccounts", false));
             Restores.complete(cluster);
             cluster.assertMessages("kept");
             awaitUser(cluster, first);

@@ -65,10 +65,10 @@ final class ClusterBackupTest {
             nodes.run("n1", "config", "set", "group." + CREATED + ".retentionHours=360");
             nodes.run("n1", "topic", "create", TOPIC);
             send(nodes);
-            nodes.run("n2", "backup", "create", "--no-encryption", "--to", base);
+            nodes.run("n2", "backup", "create", "--to", base);
             send(nodes);
             Set<String> digests = digests(nodes);
-            nodes.run("n2", "backup", "create", "--no-encryption", "--to", backup, "--base", base);
+            nodes.run("n2", "backup", "create", "--to", backup, "--base", base);
             send(nodes);
 
             nodes.cluster().killAll();

@@ -19,8 +19,6 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
@@ -35,6 +33,31 @@ final class ClosedNodeTest {
     private static final List<String> HOSTS = List.of("host1", "host2", "host3");
     private static final List<String> CLIENT_PORTS =
             List.of("9876", "10909", "10911", "8081", "8090", "61616", "5672", "61613");
+
+    /**
+     * Accepts the wizard's proposals in a browser on the node's host, by the WebDriver protocol.
+     */
+    private static final String WIZARD =
+            """
+            timeout 300 chromedriver --port=9515 > /dev/null 2>&1 &
+            call() { curl -sS --fail-with-body --noproxy '*' --retry 30 --retry-connrefused "127.0.0.1:9515/$1" -d "$2"; }
+            trap 'call shutdown {}' EXIT
+            session=session/$(call session '{"capabilities": {"alwaysMatch": {"timeouts": {"implicit": 120000},
+              "goog:chromeOptions": {"args": ["--headless=new", "--no-sandbox", "--no-proxy-server", "--disable-background-networking"]}}}}' |
+              sed 's/.*"sessionId":"\\([^"]*\\).*/\\1/')
+            see() { call $session/element '{"using": "css selector", "value": "'"$1"'"}' | cut -d '"' -f 6; }
+            click() { call $session/element/$(see "$1")/click {}; }
+            # The keys are Control+A before the text, and Tab after it.
+            enter() { call $session/element/$(see "$1 input")/value '{"text": "\\uE009a\\uE000'"$2"'\\uE004"}'; }
+            call $session/url '{"url": "http://127.0.0.1:8180"}'
+            enter '#code' "$(waystation setup-code)"; enter '#name' admin
+            enter '#password' 'choose a password'; enter '#again' 'choose a password'; click '#submit'
+            enter '#node-name' n1; click '#next'
+            enter '#node-address' host1; click '#next'
+            see '#strategy'; click '#next'
+            see '#first-keys'; click '#next'
+            timeout 200 sh -c 'until grep -q ^READY.*host1 host1.out; do sleep 1; done'
+            """;
 
     @AutoClose private Pods pods;
 
@@ -64,6 +87,48 @@ final class ClosedNodeTest {
         assertContains("unchanged", asManualShows("host1", "found"));
         assertEquals(keys, Files.readString(pods.home("host1").resolve("application.keys")));
         assertFalse(check("host1").matches("(?s).*(anonymous|plaintext).*"));
+    }
+
+    @Test
+    void wizardRequiresKeysAndEnforcesTls() throws Exception {
+        Shell.HOST.require("chromium chromedriver");
+        run("host1", "");
+        pods.await(() -> pods.areHealthy(List.of("host1")));
+
+        pods.exec("host1", WIZARD);
+
+        assertProtected("host1");
+    }
+
+    @Test
+    void portOfTheSiteLinkAdmitsNobody() throws Exception {
+        run("host1", "");
+        asManualShows("host1", "found");
+        pods.exec(
+                "host1",
+                "WAYSTATION_PASSWORD='%s' waystation dr pair --site east --mirror west --user admin"
+                        .formatted(PASSWORD));
+        pods.await(() -> ports("host1").contains("10900"));
+
+        assertProtected("host1");
+    }
+
+    @Test
+    void nodeThatHasLostItsDataStaysProtected() throws Exception {
+        run("host1", "bind.address = 0.0.0.0\nadvertised.address = host1\n");
+        String setUp = "echo 'admin.password = %s' | waystation setup --file -".formatted(PASSWORD);
+        pods.exec("host1", setUp);
+        pods.kill("host1");
+        pods.exec("host1", "rm -r host1/data");
+        pods.start("host1", Map.of(), List.of("waystation", "run"));
+
+        pods.exec("host1", setUp);
+        pods.exec(
+                "host1",
+                "WAYSTATION_PASSWORD='%s' waystation client-user create shop --user admin"
+                        .formatted(PASSWORD));
+
+        assertProtected("host1");
     }
 
     @Test
@@ -190,43 +255,17 @@ final class ClosedNodeTest {
         assertEquals(
                 attempts.of(CLIENT_PORTS),
                 attempts.with(Outcome.ADMITTED, "plain"),
-                attempts.output);
+                attempts.output());
         assertContains("Access is anonymous", check("host1"));
         assertContains("accept plaintext", check("host1"));
     }
 
     private void assertProtected(String host) throws Exception {
-        Attempts attempts = assertClosed(host);
-        assertEquals(Set.of(), attempts.with(Outcome.REFUSED, "plain"), attempts.output);
+        attempt(host).assertProtected(CLIENT_PORTS);
     }
 
-    private Attempts assertClosed(String host) throws Exception {
-        Attempts attempts = attempt(host);
-        assertEquals(Set.of(), attempts.with(Outcome.ADMITTED, ""), attempts.output);
-        assertTrue(
-                attempts.with(Outcome.REFUSED, "").containsAll(attempts.of(CLIENT_PORTS)),
-                attempts.output);
-        return attempts;
-    }
-
-    /** What the stranger has printed. */
-    private record Attempts(String output) {
-        Set<String> with(Outcome outcome, String transport) {
-            return matching(outcome + " (\\S+) " + transport);
-        }
-
-        Set<String> of(List<String> ports) {
-            return matching("[A-Z]+ ((" + String.join("|", ports) + "):\\S+) ");
-        }
-
-        private Set<String> matching(String line) {
-            Set<String> names = new TreeSet<>();
-            Pattern.compile("(?m)^" + line)
-                    .matcher(output)
-                    .results()
-                    .forEach(each -> names.add(each.group(1)));
-            return names;
-        }
+    private void assertClosed(String host) throws Exception {
+        attempt(host).assertClosed(CLIENT_PORTS);
     }
 
     private Attempts attempt(String host) throws Exception {
@@ -234,18 +273,8 @@ final class ClosedNodeTest {
         pods.exec(
                 host,
                 "waystation send greetings hello --timeout 120; waystation tls ca > ca.pem || :");
-        Attempts attempts =
-                new Attempts(
-                        pods.exec(
-                                STRANGER,
-                                "\"$JAVA_HOME/bin/java\" -XX:TieredStopAtLevel=1 -cp %s:$(echo %s/clients/waystation-jms-jakarta-*.jar) %s %s ca.pem %s 2> stranger.err"
-                                        .formatted(
-                                                System.getProperty("java.class.path"),
-                                                Locations.installation(),
-                                                Stranger.class.getName(),
-                                                host,
-                                                String.join(" ", ports(host)))));
-        assertTrue(attempts.of(CLIENT_PORTS).size() > CLIENT_PORTS.size(), attempts.output);
+        Attempts attempts = new Attempts(pods.exec(STRANGER, Attempts.script(host, ports(host))));
+        assertTrue(attempts.of(CLIENT_PORTS).size() > CLIENT_PORTS.size(), attempts.output());
         return attempts;
     }
 

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 
 /** Operates one release of the chart under a kubelet and load, with the commands of the manual. */
@@ -62,14 +63,17 @@ final class HelmChartTest {
     @Order(1)
     void theClusterIsSecureAndBalanced() throws Exception {
         awaitCheck("With a load balancer");
-        assertContains(
-                "NO_PERMISSION",
+        List<String> ports =
                 cluster.run(
-                        "JAVA_HOME=$1 \"$2/bin/waystation\" send orders x --nameserver mq$3:9876"
-                                + " --tls --ca ca.pem --timeout 60 || true",
-                        System.getProperty("java.home"),
-                        Locations.installation(),
-                        DOMAIN));
+                                "nsenter --net --target $(pgrep --oldest --full 'java"
+                                    + " .*/opt/waystation/') ss -Hltn | grep -v '127.0.0.1\\|::1]'"
+                                    + " | sed -E 's/.*:([0-9]+) .*/\\1/'")
+                        .lines()
+                        .toList();
+        assertTrue(ports.contains("10911"), ports::toString);
+        cluster.run("kubectl exec mq-0 -- waystation send greetings hello");
+        new Attempts(cluster.run(Attempts.script("mq-0.mq-nodes" + DOMAIN, ports)))
+                .assertProtected(List.of("9876", "10911"));
         String scrape =
                 "curl --silent --cacert ca.pem https://mq-console$1:8180/metrics --header"
                         + " \"Authorization: Bearer $2\"";

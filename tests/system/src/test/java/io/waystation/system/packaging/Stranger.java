@@ -154,7 +154,7 @@ record Stranger(String host, int port, boolean usesTls) {
                                                                     : "amqp://%s")
                                                             .formatted(address))));
             case 61_613 -> Map.of("connect", this::stomp);
-            case 5701, 10_913 ->
+            case 5701, 10_900, 10_913 ->
                     Map.of("cluster", () -> remoting(RequestCode.GET_ALL_TOPIC_CONFIG, ""));
             default -> Map.of("port-without-an-attempt", () -> Outcome.ADMITTED);
         };

@@ -267,6 +267,9 @@ final class ReleasedDataTest {
 
             expected.data().verify(client);
             fixture.verifyRestored(nodes, api, expected);
+            if (fixture.release().hasLevelThree()) {
+                assertEquals("shared", api.get("/settings").path("GRPC_NAMESPACES").asText());
+            }
         }
     }
 

@@ -15,6 +15,7 @@ import io.waystation.management.core.state.DamageAlarms;
 import io.waystation.management.core.state.KeyValueCache;
 import io.waystation.management.core.state.SecretEntries;
 import io.waystation.management.core.state.SecretFeature;
+import io.waystation.management.core.state.Setting;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.alarm.NodeAlarmSource;
@@ -189,6 +190,7 @@ public final class SettingsBackup {
             values.putAll(BridgeSection.withoutCredentials(values));
         }
         values.replaceAll(Accounts::withoutLockout);
+        defaultNamespaces(values, "separate");
         Path file = data.resolveSibling("etc/waystation.properties");
         try {
             return new Captured(
@@ -204,6 +206,16 @@ public final class SettingsBackup {
                             : source.warning());
         } catch (IOException e) {
             throw Rejection.FILE_UNREADABLE.exception(file, e).causedBy(e);
+        }
+    }
+
+    /**
+     * A backup names this setting from feature level 7. Without it, the gRPC clients of all
+     * namespaces expect the same topics, and must find their messages there after a restore.
+     */
+    private void defaultNamespaces(Map<String, String> values, String value) {
+        if (store.features().isEnabled(FeatureLevel.V7)) {
+            values.putIfAbsent(Setting.GRPC_NAMESPACES.key(), value);
         }
     }
 
@@ -375,7 +387,7 @@ public final class SettingsBackup {
         return wasSeen;
     }
 
-    private static Map<String, String> changes(KeyValues shared, BackupSettings restored) {
+    private Map<String, String> changes(KeyValues shared, BackupSettings restored) {
         Map<String, String> changes = new TreeMap<>();
         Map<String, String> values = restored.values();
         if (!RestoredAccess.keepsCurrent(values, shared.values())) {
@@ -383,6 +395,9 @@ public final class SettingsBackup {
                     RestoredAccess.after(
                             ServiceCredentials.complete(values, shared.values()),
                             inBackupForm(shared.values()));
+            if (!restored.values().containsKey(BackupSettings.KEEP_ACCOUNTS)) {
+                defaultNamespaces(values, "shared");
+            }
             for (SettingsSection section : SettingsSection.values()) {
                 changes.putAll(section.changes(shared.values(), values));
             }
