@@ -33,9 +33,11 @@ final class NetworkAccessConsoleTest {
     void theOverviewReportsAClosedNodeAndThenAnonymousAccess() {
         browser.go("/");
         browser.seeText("#resilience", "Closed to clients");
+        browser.picture("overview-closed");
 
         browser.go("/client-users");
         browser.seeText("#access-control", "refuses all clients");
+        browser.picture("client-users-closed");
         browser.click("#allow-anonymous");
         browser.click("#submit");
         browser.seeText("#access-control", "Access control is off");
@@ -43,6 +45,7 @@ final class NetworkAccessConsoleTest {
         browser.go("/");
         browser.seeText("#resilience", "Anonymous access");
         browser.seeText("#resilience", "Plaintext accepted");
+        browser.picture("overview-anonymous");
     }
 
     @Test
@@ -52,6 +55,7 @@ final class NetworkAccessConsoleTest {
             browser.seeText("#step", Integer.toString(step));
         }
         browser.seeText("#first-keys", "accessKey: application");
+        browser.picture("wizard-keys");
         browser.click("#next");
         browser.seePath("/welcome");
 

@@ -1,5 +1,6 @@
 package io.waystation.system.release;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -296,6 +297,7 @@ record Fixture(Released release, String name) {
         }
         if (release.hasLevelThree()) {
             new LevelThreeData(nodes, nodes.release()).verifyBackedUp(api);
+            assertEquals("shared", api.get("/settings").path("GRPC_NAMESPACES").asText());
         }
         if (release.hasLevelFour()) {
             new SparseData(nodes).verifyRestored();

@@ -267,9 +267,6 @@ final class ReleasedDataTest {
 
             expected.data().verify(client);
             fixture.verifyRestored(nodes, api, expected);
-            if (fixture.release().hasLevelThree()) {
-                assertEquals("shared", api.get("/settings").path("GRPC_NAMESPACES").asText());
-            }
         }
     }
 
@@ -292,6 +289,13 @@ final class ReleasedDataTest {
                 Waystation client = nodes.connect()) {
             for (String node : nodes.nodes()) {
                 nodes.runAt(node, "backup", "restore", unpacked.resolve(Fixture.BACKUP).toString());
+            }
+            // A node without a CA gets that of the backup, which its clients already trust.
+            if (fixture.release().hasLevelThree()
+                    && Files.exists(unpacked.resolve(Fixture.AUTHORITY))) {
+                Files.copy(
+                        unpacked.resolve(Fixture.AUTHORITY),
+                        nodes.directory().resolve(Fixture.AUTHORITY));
             }
             nodes.reopen();
             nodes.start();

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The state to which a group is restored. It consists of a snapshot, the frames to replay on it,
@@ -193,8 +194,10 @@ public final class RestorePoint {
     public long gapBeyond(List<Path> stores) {
         long used =
                 stores.stream()
-                        .flatMap(store -> Directories.list(store.resolve("segments")).stream())
-                        .mapToLong(segment -> SegmentRow.of(segment).basePosition())
+                        .flatMap(store ->
+                                Stream.ofNullable(store.resolve("segments").toFile().list()))
+                        .flatMap(Stream::of)
+                        .mapToLong(segment -> SegmentRow.of(Path.of(segment)).basePosition())
                         .reduce(backup.position(), Math::max);
         return Math.ceilDiv(used - backup.position() + OFFSET_GAP / 2, OFFSET_GAP) * OFFSET_GAP;
     }
