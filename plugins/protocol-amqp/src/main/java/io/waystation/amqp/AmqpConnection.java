@@ -122,7 +122,7 @@ final class AmqpConnection implements ConnectionListener, QueueListener, Sasl.Lo
     }
 
     private void close(Connection amqp) {
-        opened().endAll(amqp.getRemoteCondition() == null);
+        opened().endAll();
         transport.frames.stop();
         QueueConnection ending = Objects.requireNonNull(queues);
         // Presettled messages are acknowledged when they have been written.

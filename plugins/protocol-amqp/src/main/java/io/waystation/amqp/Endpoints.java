@@ -49,8 +49,8 @@ final class Endpoints {
     }
 
     /** Ends all links, because the client closes the connection. */
-    void endAll(boolean isOrderly) {
-        sessions.values().forEach(links -> endEach(links.values(), isOrderly));
+    void endAll() {
+        sessions.values().forEach(links -> endEach(links.values()));
     }
 
     private <L extends Link<L>> void attach(L link, Supplier<LinkHandler> newHandler) {
@@ -69,7 +69,7 @@ final class Endpoints {
                     handler.start();
                 },
                 error -> {
-                    handler.end(LinkHandler.End.FAILED);
+                    handler.end(LinkHandler.End.ABANDONED);
                     link.open().setCondition(error).close();
                 });
     }
@@ -81,7 +81,7 @@ final class Endpoints {
                 link.isRemotelyClosed() ? LinkHandler.End.CLOSED : LinkHandler.End.DETACHED;
         Runnable respond = link.isRemotelyClosed() ? link::close : link::detach;
         client.answer(
-                handler.end(link.getRemoteCondition() == null ? how : LinkHandler.End.FAILED),
+                handler.end(link.getRemoteCondition() == null ? how : LinkHandler.End.ABANDONED),
                 _ -> respond.run(),
                 error -> {
                     link.setCondition(error);
@@ -95,16 +95,15 @@ final class Endpoints {
         forget(session);
         links.keySet().forEach(this::forget);
         client.answer(
-                endEach(links.values(), session.getRemoteCondition() == null),
+                endEach(links.values()),
                 _ -> session.close(),
                 error -> session.setCondition(error).close());
     }
 
-    private static CompletionStage<Void> endEach(Collection<LinkHandler> links, boolean isOrderly) {
-        LinkHandler.End how = isOrderly ? LinkHandler.End.DETACHED : LinkHandler.End.FAILED;
+    private static CompletionStage<Void> endEach(Collection<LinkHandler> links) {
         return CompletableFuture.allOf(
                 links.stream()
-                        .map(link -> link.end(how).toCompletableFuture())
+                        .map(link -> link.end(LinkHandler.End.ABANDONED).toCompletableFuture())
                         .toArray(CompletableFuture<?>[]::new));
     }
 

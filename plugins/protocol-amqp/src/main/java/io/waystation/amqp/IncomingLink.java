@@ -267,7 +267,7 @@ final class IncomingLink implements LinkHandler {
         }
         credit.onCompleted();
         if (!hasEnded) {
-            end(End.FAILED);
+            end(End.ABANDONED);
             link.setCondition(error).close();
         }
     }

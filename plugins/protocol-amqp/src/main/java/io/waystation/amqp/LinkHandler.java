@@ -8,10 +8,10 @@ interface LinkHandler {
     enum End {
         /** The client has closed the link, which also deletes its durable subscription. */
         CLOSED,
-        /** The client has detached the link, or has closed its session or connection. */
+        /** The client has detached the link. */
         DETACHED,
-        /** Either side has reported an error. */
-        FAILED
+        /** Either side has reported an error, or the link's session or connection has ended. */
+        ABANDONED
     }
 
     /** Finds or creates the link's node, and sets its termini. */

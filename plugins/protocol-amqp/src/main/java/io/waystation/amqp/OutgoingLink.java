@@ -5,6 +5,7 @@ import io.waystation.spi.protocol.queue.QueueConnection.Outcome;
 import io.waystation.spi.protocol.queue.QueueConsumer;
 import io.waystation.spi.protocol.queue.QueueDelivery;
 import io.waystation.spi.protocol.queue.QueueException;
+import io.waystation.spi.protocol.queue.QueueException.Reason;
 
 import org.apache.qpid.protonj2.engine.OutgoingDelivery;
 import org.apache.qpid.protonj2.engine.Sender;
@@ -16,6 +17,7 @@ import org.apache.qpid.protonj2.types.transport.ErrorCondition;
 import org.apache.qpid.protonj2.types.transport.SenderSettleMode;
 import org.jspecify.annotations.Nullable;
 
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -31,6 +33,9 @@ final class OutgoingLink implements LinkHandler, QueueConsumer.Listener, Outbox.
     private boolean isPresettled;
     private boolean hasEnded;
     private long lastWrittenId;
+
+    /** Whether the client's last step was to drain the link, or to release without credit. */
+    private boolean isStopped;
 
     private record Open(Sources.Resolved source, QueueConsumer consumer, Outbox outbox) {}
 
@@ -81,8 +86,13 @@ final class OutgoingLink implements LinkHandler, QueueConsumer.Listener, Outbox.
         if (isPresettled && !opened().source.isBrowser()) {
             client.transport.frames.reader.limitSendBuffer();
         }
-        link.creditStateUpdateHandler(client.transport.guarded(_ -> opened().outbox.onFlow()));
+        link.creditStateUpdateHandler(client.transport.guarded(_ -> onFlow()));
         link.deliveryStateUpdatedHandler(client.transport.guarded(this::onDisposition));
+    }
+
+    private void onFlow() {
+        isStopped = link.isDraining();
+        opened().outbox.onFlow();
     }
 
     @Override
@@ -128,10 +138,17 @@ final class OutgoingLink implements LinkHandler, QueueConsumer.Listener, Outbox.
 
     private void onDisposition(OutgoingDelivery transfer) {
         Sent sent = unsettled.get(transfer);
+        DeliveryState state = transfer.getRemoteState();
         if (sent == null) {
+            if (hasEnded && state instanceof TransactionalState within) {
+                client.transactions.fail(
+                        within.getTxnId(),
+                        new QueueException(
+                                Reason.ILLEGAL_STATE,
+                                "A message was settled after its link had ended and returned it"));
+            }
             return;
         }
-        DeliveryState state = transfer.getRemoteState();
         Settlement settlement =
                 Settlement.of(
                         state instanceof TransactionalState within ? within.getOutcome() : state,
@@ -147,6 +164,7 @@ final class OutgoingLink implements LinkHandler, QueueConsumer.Listener, Outbox.
                             Settlement.FAILED);
         }
         unsettled.remove(transfer);
+        isStopped = settlement.outcome() == Outcome.RELEASED && link.getCredit() <= 0;
         if (state instanceof TransactionalState within) {
             client.transactions.get(within.getTxnId()).settle(sent.id, settlement);
             transfer.disposition(state, true);
@@ -169,7 +187,7 @@ final class OutgoingLink implements LinkHandler, QueueConsumer.Listener, Outbox.
         if (hasEnded) {
             return;
         }
-        end(End.FAILED);
+        end(End.ABANDONED);
         link.setCondition(error);
         if (opened().source.has(Option.DURABLE)) {
             link.detach();
@@ -179,8 +197,9 @@ final class OutgoingLink implements LinkHandler, QueueConsumer.Listener, Outbox.
     }
 
     /**
-     * A client that leaves in order has settled what its application saw. The rest was only
-     * prefetched.
+     * A client that detaches has settled what its application saw, and the rest was only
+     * prefetched. Otherwise it may have been seen. Qpid JMS stops the link of a closed consumer and
+     * releases its prefetch, so the source's default outcome then applies to the oldest delivery.
      */
     @Override
     public CompletionStage<Void> end(End how) {
@@ -197,9 +216,18 @@ final class OutgoingLink implements LinkHandler, QueueConsumer.Listener, Outbox.
                         .toArray();
         unsettled.clear();
         CompletionStage<Void> closed = ending.consumer.close(lastWrittenId);
-        Settlement rest =
-                how == End.FAILED ? new Settlement(Outcome.POSSIBLY_SEEN, "") : Settlement.RELEASED;
-        return rest.apply(client.queues, kept)
+        Settlement rest = how == End.ABANDONED ? Settlement.POSSIBLY_SEEN : Settlement.RELEASED;
+        boolean hasFailed =
+                how == End.ABANDONED
+                        && isStopped
+                        && Settlement.FAILED.equals(
+                                Settlement.of(ending.source.source().getDefaultOutcome(), 0));
+        int failed = hasFailed ? Math.min(1, kept.length) : 0;
+        return Settlement.FAILED
+                .apply(client.queues, Arrays.copyOf(kept, failed))
+                .thenCombine(
+                        rest.apply(client.queues, Arrays.copyOfRange(kept, failed, kept.length)),
+                        (_, _) -> null)
                 .thenCompose(_ -> closed)
                 .thenCompose(_ -> deleteNode(ending.source, how));
     }

@@ -24,6 +24,7 @@ record Settlement(Outcome outcome, String reason) {
     static final Settlement ACCEPTED = new Settlement(Outcome.ACCEPTED, "");
     static final Settlement RELEASED = new Settlement(Outcome.RELEASED, "");
     static final Settlement FAILED = new Settlement(Outcome.FAILED, "");
+    static final Settlement POSSIBLY_SEEN = new Settlement(Outcome.POSSIBLY_SEEN, "");
 
     /** Returns null for a state that is no outcome. */
     static @Nullable Settlement of(@Nullable Object state, long expirationMs) {

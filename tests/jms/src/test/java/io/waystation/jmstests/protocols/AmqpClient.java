@@ -11,10 +11,15 @@ import org.apache.qpid.proton.amqp.messaging.Data;
 import org.apache.qpid.proton.amqp.messaging.Header;
 import org.apache.qpid.proton.amqp.messaging.Source;
 import org.apache.qpid.proton.amqp.messaging.Target;
+import org.apache.qpid.proton.amqp.transaction.Declare;
+import org.apache.qpid.proton.amqp.transaction.Declared;
+import org.apache.qpid.proton.amqp.transaction.Discharge;
+import org.apache.qpid.proton.amqp.transaction.TransactionalState;
 import org.apache.qpid.proton.amqp.transport.Attach;
 import org.apache.qpid.proton.amqp.transport.Begin;
 import org.apache.qpid.proton.amqp.transport.Close;
 import org.apache.qpid.proton.amqp.transport.DeliveryState;
+import org.apache.qpid.proton.amqp.transport.Detach;
 import org.apache.qpid.proton.amqp.transport.Disposition;
 import org.apache.qpid.proton.amqp.transport.Flow;
 import org.apache.qpid.proton.amqp.transport.Open;
@@ -59,6 +64,12 @@ public final class AmqpClient implements AutoCloseable {
 
     /** The frames that arrived while a send was waiting. */
     private final Deque<Frame> unread = new ArrayDeque<>();
+
+    /** The channel of the frames that are written from now on. */
+    int channel;
+
+    /** Whether the next flow is returned even if it concerns only sends. */
+    private boolean awaitsFlow;
 
     private byte[] payload = new byte[0];
     private int window;
@@ -119,13 +130,17 @@ public final class AmqpClient implements AutoCloseable {
         open.setMaxFrameSize(uint(FRAME_BYTES));
         onOpen.accept(open);
         write(open);
+        begin();
+        in.skipNBytes(8);
+        nodeOpen = expect(Open.class);
+    }
+
+    void begin() throws IOException {
         Begin begin = new Begin();
         begin.setNextOutgoingId(uint(0));
         begin.setIncomingWindow(uint(window));
         begin.setOutgoingWindow(uint(Integer.MAX_VALUE));
         write(begin);
-        in.skipNBytes(8);
-        nodeOpen = expect(Open.class);
     }
 
     public Open nodeOpen() {
@@ -195,6 +210,21 @@ public final class AmqpClient implements AutoCloseable {
 
     /** Sets the credit of a link on which a number of messages have arrived. */
     public void flow(int handle, int received, int credit, boolean drains) throws IOException {
+        Flow flow = newFlow(handle, received, credit);
+        flow.setDrain(drains);
+        write(flow);
+    }
+
+    /** Asks for the node's state of a link. */
+    Flow echo(int handle, int count, int credit) throws IOException {
+        Flow flow = newFlow(handle, count, credit);
+        flow.setEcho(true);
+        write(flow);
+        awaitsFlow = true;
+        return expect(Flow.class);
+    }
+
+    private Flow newFlow(int handle, int received, int credit) {
         Flow flow = new Flow();
         flow.setNextIncomingId(uint(readTransfers));
         flow.setIncomingWindow(uint(window));
@@ -203,8 +233,7 @@ public final class AmqpClient implements AutoCloseable {
         flow.setHandle(uint(handle));
         flow.setDeliveryCount(uint(received));
         flow.setLinkCredit(uint(credit));
-        flow.setDrain(drains);
-        write(flow);
+        return flow;
     }
 
     public byte[] encode(Object... values) {
@@ -263,6 +292,28 @@ public final class AmqpClient implements AutoCloseable {
         }
     }
 
+    /** Declares a transaction, and returns the state that accepts a delivery in it. */
+    TransactionalState declare(int coordinator) throws IOException {
+        Declared declared =
+                (Declared) send(coordinator, null, encode(new AmqpValue(new Declare())));
+        TransactionalState within = new TransactionalState();
+        within.setTxnId(declared.getTxnId());
+        within.setOutcome(Accepted.getInstance());
+        return within;
+    }
+
+    DeliveryState commit(int coordinator, TransactionalState within) throws IOException {
+        Discharge commit = new Discharge();
+        commit.setTxnId(within.getTxnId());
+        return send(coordinator, null, encode(new AmqpValue(commit)));
+    }
+
+    void detach(int handle) throws IOException {
+        Detach detach = new Detach();
+        detach.setHandle(uint(handle));
+        write(detach);
+    }
+
     public Received receive() throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         Transfer first = expect(Transfer.class);
@@ -297,7 +348,7 @@ public final class AmqpClient implements AutoCloseable {
         socket.getOutputStream()
                 .write(
                         frame.putInt(frame.capacity())
-                                .putInt(2 << 24)
+                                .putInt(2 << 24 | channel)
                                 .put(performative)
                                 .put(content)
                                 .array());
@@ -327,9 +378,10 @@ public final class AmqpClient implements AutoCloseable {
             if (link != null) {
                 link.sentMax = orZero(flow.getDeliveryCount()) + flow.getLinkCredit().longValue();
             }
-            if (link != null || flow.getHandle() == null) {
+            if (!awaitsFlow && (link != null || flow.getHandle() == null)) {
                 return;
             }
+            awaitsFlow = false;
         }
         unread.add(
                 new Frame(

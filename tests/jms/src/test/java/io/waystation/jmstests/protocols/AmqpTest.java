@@ -11,11 +11,14 @@ import io.waystation.apiclient.ApiClient;
 import io.waystation.system.drill.QueuePlugins;
 import io.waystation.system.drill.TestCluster;
 
+import jakarta.jms.Connection;
 import jakarta.jms.Destination;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
 import jakarta.jms.Message;
+import jakarta.jms.MessageConsumer;
 import jakarta.jms.Queue;
+import jakarta.jms.Session;
 import jakarta.jms.TextMessage;
 import jakarta.jms.Topic;
 
@@ -66,6 +69,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Date;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -78,6 +82,8 @@ import java.util.concurrent.TimeUnit;
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 @SuppressWarnings({"JavaUtilDate", "DistinctVarargsChecker"})
 class AmqpTest {
+    private static final int INDIVIDUAL_ACKNOWLEDGE = 101;
+
     private final String queue = "AMQP." + UUID.randomUUID();
     private final String deadLetters = queue + ".DEAD";
     private final List<AmqpClient> opened = new ArrayList<>();
@@ -295,18 +301,76 @@ class AmqpTest {
         expect(narrow, "1", "2");
     }
 
-    @Test
-    void anOrderlyCloseReleasesWhatWasPrefetchedAndALostSocketMarksIt() throws IOException {
+    @ParameterizedTest
+    @CsvSource({"detach, 0", "close, 1", "socket, 1"})
+    void onlyADetachReturnsTheUnsettledMessagesUnmarked(String how, int count) throws IOException {
         send("m");
         consumer.flow(in, 0, 1, false);
         consumer.receive();
-        consumer.disconnect();
-        for (int count = 0; count < 2; count++) {
-            try (AmqpClient next = connect(Integer.MAX_VALUE)) {
-                next.flow(next.receiver(queue), 0, 1, false);
-                assertEquals(count, next.receive().earlierDeliveries());
+        switch (how) {
+            case "detach" -> consumer.detach(in);
+            case "close" -> consumer.disconnect();
+            default -> consumer.close();
+        }
+        producer.flow(producer.receiver(queue), 0, 1, false);
+        assertEquals(count, producer.receive().earlierDeliveries());
+    }
+
+    /** That client keeps the link of a closed consumer until the session ends. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void whatQpidJmsHasNotAcknowledgedIndividuallyIsRedelivered(boolean closesConsumer)
+            throws Exception {
+        send("0", "1", "2");
+        String url = "amqp://127.0.0.1:" + QueuePlugins.shared().port("amqp");
+        try (Connection connection = new JmsConnectionFactory(url).createConnection()) {
+            connection.start();
+            for (int round = 1; round <= 3; round++) {
+                try (Session session = connection.createSession(INDIVIDUAL_ACKNOWLEDGE)) {
+                    MessageConsumer reader = session.createConsumer(session.createQueue(queue));
+                    Map<String, Integer> counts = new HashMap<>();
+                    for (int i = 0; i < 3; i++) {
+                        Message message = reader.receive(20_000);
+                        counts.put(
+                                message.getBody(String.class),
+                                message.getIntProperty("JMSXDeliveryCount"));
+                    }
+                    int marked = Math.min(round, 2);
+                    assertEquals(
+                            Map.of("0", closesConsumer ? round : marked, "1", marked, "2", marked),
+                            counts);
+                    if (closesConsumer) {
+                        reader.close();
+                    }
+                }
             }
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aCommitRemovesWhatWasAcceptedBeforeADetachAndFailsForLaterOnes(boolean isLate)
+            throws IOException {
+        send("m");
+        int coordinator = consumer.attach(new Coordinator());
+        TransactionalState within = consumer.declare(coordinator);
+        consumer.flow(in, 0, 1, false);
+        AmqpClient.Received message = consumer.receive();
+        if (!isLate) {
+            consumer.settle(message, within);
+        }
+        consumer.detach(in);
+        consumer.expect(Detach.class);
+        consumer.settle(message, within);
+        DeliveryState outcome = consumer.commit(coordinator, within);
+        if (isLate) {
+            assertEquals("amqp:transaction:rollback", conditionOf(outcome));
+        } else {
+            assertInstanceOf(Accepted.class, outcome);
+        }
+        send("end");
+        producer.flow(producer.receiver(queue), 0, 1, false);
+        expect(producer, isLate ? "m" : "end");
     }
 
     @Test
