@@ -45,6 +45,7 @@ final class Endpoints {
                 client.transport.guarded(
                         link -> attach(link, () -> new IncomingLink(client, link))));
         session.closeHandler(client.transport.guarded(this::end));
+        session.localCloseHandler(client.transport.guarded(this::abandon));
         session.open();
     }
 
@@ -100,6 +101,15 @@ final class Endpoints {
                 error -> session.setCondition(error).close());
     }
 
+    /** A failed session discards its frames, of which some may belong to a transaction. */
+    private void abandon(Session session) {
+        if (sessions.containsKey(session)) {
+            client.transactions.failAll(
+                    new QueueException(Reason.ILLEGAL_STATE, "A session has failed"));
+            endEach(linksOf(session).values());
+        }
+    }
+
     private static CompletionStage<Void> endEach(Collection<LinkHandler> links) {
         return CompletableFuture.allOf(
                 links.stream()
@@ -112,6 +122,7 @@ final class Endpoints {
     }
 
     private void admit(Endpoint<?> endpoint) {
+        client.transport.rules.onOpened(endpoint);
         int cost = OVERHEAD_BYTES + client.transport.frames.frameBytes();
         bytes += cost;
         endpoint.setLinkedResource(cost);

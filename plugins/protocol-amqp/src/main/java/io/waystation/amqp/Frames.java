@@ -1,7 +1,6 @@
 package io.waystation.amqp;
 
 import io.netty.buffer.ByteBuf;
-import io.waystation.amqp.codec.Descriptor;
 import io.waystation.amqp.codec.Value;
 import io.waystation.spi.protocol.ClientConnection;
 import io.waystation.spi.protocol.FrameReader;
@@ -26,7 +25,6 @@ final class Frames {
     static final int HEADER_BYTES = 8;
 
     private static final int PERFORMATIVE_BYTES_MAX = 16 << 10;
-    private static final int UNSETTLED_FIELD = 7;
     private static final int AMQP = 0x414d5150;
 
     final FrameReader reader;
@@ -44,8 +42,8 @@ final class Frames {
         /** Receives the first eight bytes, whatever they are. */
         void onHeader(byte[] header);
 
-        /** Receives a well-formed frame, or the header that follows SASL. */
-        void onFrame(byte[] frame);
+        /** Receives a well-formed frame. A heartbeat or SASL's next header has a null value. */
+        void onFrame(byte[] frame, Value performative);
 
         void onFailure(ErrorCondition error);
     }
@@ -74,10 +72,7 @@ final class Frames {
         try {
             while (!isStopped && (complete == null ? handleNext(buffered) : handle(complete))) {}
         } catch (QueueException e) {
-            listener.onFailure(
-                    e.reason() == Reason.UNSUPPORTED
-                            ? Errors.of(e)
-                            : new ErrorCondition(ConnectionError.FRAMING_ERROR, e.getMessage()));
+            listener.onFailure(new ErrorCondition(ConnectionError.FRAMING_ERROR, e.getMessage()));
         }
         if (isStopped) {
             buffered.skipBytes(buffered.readableBytes());
@@ -130,27 +125,19 @@ final class Frames {
             listener.onHeader(frame);
             return;
         }
+        Value performative = Value.NULL;
         if (ByteBuffer.wrap(frame).getInt() != AMQP) {
             int offset = 4 * Byte.toUnsignedInt(frame[4]);
             if (offset < HEADER_BYTES || offset > frame.length) {
                 throw new QueueException(Reason.INVALID, "The data offset is outside its frame");
             } else if (offset < frame.length) {
-                check(Value.at(frame, offset, frame.length));
+                performative = Value.at(frame, offset, frame.length);
             }
         }
-        listener.onFrame(frame);
-    }
-
-    private static void check(Value performative) {
         if (performative.length() > PERFORMATIVE_BYTES_MAX) {
             throw new QueueException(
                     Reason.INVALID, "A performative exceeds " + PERFORMATIVE_BYTES_MAX + " bytes");
         }
-        // The library would ignore the deliveries that a link wants to resume.
-        if (performative.descriptor() == Descriptor.ATTACH
-                && performative.described().fields(UNSETTLED_FIELD + 1)[UNSETTLED_FIELD].count()
-                        > 0) {
-            throw Errors.unsupported("Link resumption");
-        }
+        listener.onFrame(frame, performative);
     }
 }

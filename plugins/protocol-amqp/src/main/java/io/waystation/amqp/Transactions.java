@@ -110,6 +110,10 @@ final class Transactions {
         }
     }
 
+    void failAll(QueueException cause) {
+        open.values().forEach(work -> work.transaction.fail(cause));
+    }
+
     CompletionStage<Void> rollBackAllOf(LinkHandler coordinator) {
         List<Work> orphans =
                 open.values().stream().filter(work -> work.coordinator == coordinator).toList();

@@ -6,6 +6,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.handler.flush.FlushConsolidationHandler;
 import io.waystation.amqp.codec.Descriptor;
+import io.waystation.amqp.codec.Value;
 import io.waystation.amqp.codec.ValueWriter;
 import io.waystation.spi.protocol.ClientConnection;
 import io.waystation.spi.protocol.queue.QueueException;
@@ -16,7 +17,10 @@ import org.apache.qpid.protonj2.engine.Connection;
 import org.apache.qpid.protonj2.engine.Engine;
 import org.apache.qpid.protonj2.engine.EngineFactory;
 import org.apache.qpid.protonj2.engine.EventHandler;
+import org.apache.qpid.protonj2.engine.exceptions.ProtocolViolationException;
 import org.apache.qpid.protonj2.engine.sasl.SaslServerListener;
+import org.apache.qpid.protonj2.types.Symbol;
+import org.apache.qpid.protonj2.types.transport.AmqpError;
 import org.apache.qpid.protonj2.types.transport.ConnectionError;
 import org.apache.qpid.protonj2.types.transport.ErrorCondition;
 import org.jspecify.annotations.Nullable;
@@ -37,13 +41,16 @@ import java.util.function.Consumer;
 /** Joins a socket to the library's engine, and ends both after a failure. */
 @SuppressWarnings("FutureReturnValueIgnored")
 final class Transport implements Frames.Listener {
+    /** The shortest idle timeout that a client may have. */
+    static final long IDLE_MS_MIN = 100;
+
     private static final Logger LOG = LoggerFactory.getLogger(Transport.class);
     private static final byte[] PLAIN_HEADER = {'A', 'M', 'Q', 'P', 0, 1, 0, 0};
     private static final byte[] SASL_HEADER = {'A', 'M', 'Q', 'P', 3, 1, 0, 0};
     private static final byte[] EMPTY_FRAME = {0, 0, 0, 8, 2, 0, 0, 0};
     private static final int SASL_FRAME_BYTES_MAX = 4_096;
+    private static final int CHANNEL_OFFSET = 6;
     private static final int FLUSHES_MAX = 256;
-    private static final long HEARTBEAT_MS_MIN = 50;
 
     /** Enough for the largest message in the smallest frames. */
     private static final int TRANSFERS_MAX = 131_072;
@@ -52,11 +59,13 @@ final class Transport implements Frames.Listener {
     private static final int REASON_BYTES_MAX = 400;
 
     final Frames frames;
+    final FrameRules rules = new FrameRules();
 
     private final Channel channel;
     private final SaslServerListener sasl;
     private final Consumer<Connection> onStart;
     private @Nullable Engine engine;
+    private boolean isPastSasl;
     private boolean isClosed;
 
     Transport(ClientConnection connection, SaslServerListener sasl, Consumer<Connection> onStart) {
@@ -86,12 +95,14 @@ final class Transport implements Frames.Listener {
         engine = created;
         created.configuration().setMaxTransfersPerDelivery(TRANSFERS_MAX);
         created.outputConsumer(this::write);
+        // The library continues with the frame that has made it fail, and would deliver it.
+        created.errorHandler(failed -> onFailure(conditionOf(failed.failureCause())));
         if (hasSasl) {
             created.saslDriver().setMaxFrameSize(SASL_FRAME_BYTES_MAX);
             created.saslDriver().server().setListener(sasl);
         }
         onStart.accept(created.start());
-        onFrame(header);
+        onFrame(header, Value.NULL);
     }
 
     private static String protocolOf(byte[] header) {
@@ -107,17 +118,23 @@ final class Transport implements Frames.Listener {
     }
 
     @Override
-    public void onFrame(byte[] frame) {
+    public void onFrame(byte[] frame, Value performative) {
+        if (isPastSasl) {
+            int number = ByteBuffer.wrap(frame).getChar(CHANNEL_OFFSET);
+            guard(() -> rules.apply(number, performative, () -> ingest(frame)));
+        } else {
+            guard(() -> ingest(frame));
+            isPastSasl = Arrays.equals(frame, PLAIN_HEADER);
+        }
+    }
+
+    private void ingest(byte[] frame) {
         Engine running = Objects.requireNonNull(engine);
-        guard(() ->
-                running.ingest(
-                        new ProtonByteArrayBuffer(frame)
-                                .setWriteOffset(frame.length)
-                                .convertToReadOnly()));
-        if (running.isFailed()) {
-            onFailure(
-                    new ErrorCondition(
-                            ConnectionError.FRAMING_ERROR, String.valueOf(running.failureCause())));
+        running.ingest(
+                new ProtonByteArrayBuffer(frame).setWriteOffset(frame.length).convertToReadOnly());
+        // For a channel or a handle above the limit, the library only writes a close.
+        if (!isClosed && running.connection().isLocallyClosed()) {
+            reject(running.connection().getCondition().getDescription());
         }
     }
 
@@ -132,11 +149,22 @@ final class Transport implements Frames.Listener {
             onFailure(Errors.of(e));
         } catch (RuntimeException e) {
             LOG.debug("An AMQP frame could not be handled", e);
-            onFailure(
-                    new ErrorCondition(
-                            ConnectionError.FRAMING_ERROR,
-                            Objects.requireNonNullElse(e.getMessage(), e.toString())));
+            onFailure(conditionOf(e));
         }
+    }
+
+    private static ErrorCondition conditionOf(Throwable failure) {
+        Symbol condition =
+                switch (failure) {
+                    // The library blames itself unless it names a condition.
+                    case ProtocolViolationException violation ->
+                            AmqpError.INTERNAL_ERROR.equals(violation.getErrorCondition())
+                                    ? AmqpError.NOT_ALLOWED
+                                    : violation.getErrorCondition();
+                    default -> ConnectionError.FRAMING_ERROR;
+                };
+        return new ErrorCondition(
+                condition, Objects.requireNonNullElse(failure.getMessage(), failure.toString()));
     }
 
     /** Returns a handler for the library, which would swallow some exceptions. */
@@ -146,7 +174,7 @@ final class Transport implements Frames.Listener {
 
     /** Sends empty frames, so that the client's idle timeout does not pass. */
     void keepAlive(long idleMs) {
-        long periodMs = Math.max(HEARTBEAT_MS_MIN, idleMs / 2);
+        long periodMs = idleMs / 2;
         Future<?> timer =
                 channel.eventLoop()
                         .scheduleWithFixedDelay(
@@ -215,30 +243,39 @@ final class Transport implements Frames.Listener {
         frames.stop();
     }
 
-    /** The library writes nothing once it has failed. */
+    /** Replaces the close of a failed library, which may be missing. It must follow an open. */
     private void writeClose(ErrorCondition error) {
-        if (engine == null || !engine.connection().isLocallyOpen()) {
+        Connection amqp = engine == null ? null : engine.connection();
+        if (amqp == null || !isPastSasl || amqp.isLocallyClosed()) {
             return;
+        } else if (!amqp.isLocallyOpen()) {
+            writeFrame(Descriptor.OPEN, out -> out.write(amqp.getContainerId()));
         }
         ByteBuffer reason = ByteBuffer.allocate(REASON_BYTES_MAX);
         StandardCharsets.UTF_8
                 .newEncoder()
                 .encode(CharBuffer.wrap(error.getDescription()), reason, true);
+        writeFrame(
+                Descriptor.CLOSE,
+                out -> {
+                    out.describe(Descriptor.ERROR);
+                    out.list(() -> {
+                        out.symbol(error.getCondition().toString());
+                        out.write(StandardCharsets.UTF_8.decode(reason.flip()).toString());
+                    });
+                });
+    }
+
+    private void writeFrame(Descriptor performative, Consumer<ValueWriter> fields) {
         ValueWriter out = new ValueWriter(2 * REASON_BYTES_MAX);
         out.append(EMPTY_FRAME);
-        out.describe(Descriptor.CLOSE);
-        out.list(() -> {
-            out.describe(Descriptor.ERROR);
-            out.list(() -> {
-                out.symbol(error.getCondition().toString());
-                out.write(StandardCharsets.UTF_8.decode(reason.flip()).toString());
-            });
-        });
+        out.describe(performative);
+        out.list(() -> fields.accept(out));
         channel.writeAndFlush(out.buffer().setInt(0, out.buffer().writerIndex()));
     }
 
     private void write(ProtonBuffer frame) {
-        if (!isClosed) {
+        if (!isClosed && !Objects.requireNonNull(engine).isFailed()) {
             int length = frame.getReadableBytes();
             ByteBuf copy = channel.alloc().ioBuffer(length);
             frame.copyInto(frame.getReadOffset(), copy.nioBuffer(0, length), 0, length);

@@ -4,7 +4,13 @@ import org.jspecify.annotations.Nullable;
 
 /** The composite types that the plugin reads or writes itself. */
 public enum Descriptor {
+    OPEN(0x10, "open:list"),
+    BEGIN(0x11, "begin:list"),
     ATTACH(0x12, "attach:list"),
+    FLOW(0x13, "flow:list"),
+    TRANSFER(0x14, "transfer:list"),
+    DETACH(0x16, "detach:list"),
+    END(0x17, "end:list"),
     CLOSE(0x18, "close:list"),
     ERROR(0x1d, "error:list"),
     DECLARE(0x31, "declare:list"),
