@@ -1,6 +1,6 @@
 package io.waystation.amqp;
 
-import io.waystation.amqp.message.Addresses;
+import io.waystation.internal.queue.DestinationName;
 import io.waystation.spi.protocol.ClientConnection;
 import io.waystation.spi.protocol.ConnectionListener;
 import io.waystation.spi.protocol.ProtocolException;
@@ -101,7 +101,7 @@ final class AmqpConnection implements ConnectionListener, QueueListener, Sasl.Lo
                         Symbols.PRODUCT,
                         "Waystation",
                         Symbols.TOPIC_PREFIX,
-                        Addresses.prefixOf(Kind.TOPIC)));
+                        DestinationName.prefixOf(Kind.TOPIC)));
         amqp.setIdleTimeout(IDLE_MS).open();
         transport.frames.reader.expectHeartbeats(2 * IDLE_MS);
         if (amqp.getRemoteIdleTimeout() > 0) {

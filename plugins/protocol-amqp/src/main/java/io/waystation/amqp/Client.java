@@ -91,15 +91,16 @@ final class Client {
         return queues.create(address).thenApply(_ -> address);
     }
 
-    /** Stores a message outside transactions. */
-    CompletionStage<Void> send(QueueMessage message, BooleanSupplier mustWait) {
-        Line line = lines.computeIfAbsent(message.destination(), _ -> new Line(queues.sender(0)));
+    /** Stores the copies of a message outside transactions, in the order of the first. */
+    CompletionStage<Void> send(List<QueueMessage> copies, BooleanSupplier mustWait) {
+        QueueAddress destination = copies.getFirst().destination();
+        Line line = lines.computeIfAbsent(destination, _ -> new Line(queues.sender(0)));
         line.unconfirmed++;
         return line.sender
-                .sendOrWait(List.of(message), mustWait)
+                .sendOrWait(copies, mustWait)
                 .whenComplete((_, _) -> {
                     if (--line.unconfirmed == 0) {
-                        lines.remove(message.destination());
+                        lines.remove(destination);
                     }
                 });
     }

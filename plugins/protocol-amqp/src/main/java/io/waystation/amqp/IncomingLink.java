@@ -1,7 +1,7 @@
 package io.waystation.amqp;
 
-import io.waystation.amqp.message.Addresses;
 import io.waystation.amqp.message.MessageDecoder;
+import io.waystation.internal.queue.DestinationName;
 import io.waystation.spi.protocol.queue.QueueAddress;
 import io.waystation.spi.protocol.queue.QueueException;
 import io.waystation.spi.protocol.queue.QueueException.Reason;
@@ -58,8 +58,8 @@ final class IncomingLink implements LinkHandler {
 
     private int partBytes;
     private @Nullable QueueException partFailure;
-    private @Nullable QueueAddress target;
-    private boolean isDynamic;
+    private @Nullable DestinationName target;
+    private @Nullable QueueAddress dynamicNode;
     private boolean hasEnded;
 
     IncomingLink(Client client, Receiver link) {
@@ -89,16 +89,22 @@ final class IncomingLink implements LinkHandler {
         if (wanted.isDynamic()) {
             return client.createTemporary(wanted.getCapabilities())
                     .thenAccept(created -> {
-                        target = created;
-                        isDynamic = true;
-                        link.setTarget(wanted.setAddress(Addresses.format(created)));
+                        target = DestinationName.parse(created);
+                        dynamicNode = created;
+                        link.setTarget(wanted.setAddress(DestinationName.format(created)));
                     });
         } else if (wanted.getAddress() == null || wanted.getAddress().isEmpty()) {
             link.setTarget(wanted);
             return Client.DONE;
         }
-        target = Addresses.parse(wanted.getAddress(), Symbols.kindOf(wanted.getCapabilities()));
-        return client.queues.checkSend(target).thenRun(() -> link.setTarget(wanted));
+        target =
+                DestinationName.parse(
+                        wanted.getAddress(), Symbols.kindOf(wanted.getCapabilities()));
+        return CompletableFuture.allOf(
+                        target.parts().stream()
+                                .map(part -> client.queues.checkSend(part).toCompletableFuture())
+                                .toArray(CompletableFuture<?>[]::new))
+                .thenRun(() -> link.setTarget(wanted));
     }
 
     @Override
@@ -116,7 +122,7 @@ final class IncomingLink implements LinkHandler {
         if (isCoordinator) {
             return client.transactions.rollBackAllOf(this);
         }
-        return isDynamic && target != null ? client.queues.deleteTemporary(target) : Client.DONE;
+        return dynamicNode == null ? Client.DONE : client.queues.deleteTemporary(dynamicNode);
     }
 
     private void onTransfer(IncomingDelivery delivery) {
@@ -225,16 +231,17 @@ final class IncomingLink implements LinkHandler {
 
     private CompletionStage<Void> store(
             IncomingDelivery delivery, byte[] encoded, @Nullable Binary transaction) {
-        QueueMessage message = MessageDecoder.decode(encoded, target, System.currentTimeMillis());
+        List<QueueMessage> copies =
+                MessageDecoder.decode(encoded, target, System.currentTimeMillis());
         if (transaction != null) {
-            return client.transactions.get(transaction).send(message);
+            return client.transactions.get(transaction).send(copies);
         }
         // JMS clients do not wait for the outcome of a non-persistent send.
-        boolean isPersistent = message.isPersistent();
+        boolean isPersistent = copies.getFirst().isPersistent();
         BooleanSupplier isUnheard = () -> !isPersistent || isUnheard(delivery);
         long arrivedNs = System.nanoTime();
         return client.send(
-                        message,
+                        copies,
                         () ->
                                 isUnheard.getAsBoolean()
                                         || System.nanoTime() - arrivedNs < REFUSAL_DELAY_NS)

@@ -55,6 +55,7 @@ final class OutgoingLink implements LinkHandler, QueueConsumer.Listener, Outbox.
                             source.isBrowser()
                                     ? new Browser(client.queues, source.request(), this)
                                     : client.queues.consume(source.request(), this);
+                    consumer.setPriority(source.priority());
                     return consumer.opened()
                             .thenRun(() -> {
                                 open =

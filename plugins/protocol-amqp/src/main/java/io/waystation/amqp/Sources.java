@@ -1,6 +1,6 @@
 package io.waystation.amqp;
 
-import io.waystation.amqp.message.Addresses;
+import io.waystation.internal.queue.DestinationName;
 import io.waystation.spi.protocol.queue.ConsumerRequest;
 import io.waystation.spi.protocol.queue.ConsumerRequest.Option;
 import io.waystation.spi.protocol.queue.QueueAddress;
@@ -32,7 +32,7 @@ final class Sources {
     private Sources() {}
 
     /** A consumer's request, and the source with which its link is answered. */
-    record Resolved(ConsumerRequest request, Source source) {
+    record Resolved(ConsumerRequest request, Source source, byte priority) {
         boolean isBrowser() {
             Kind kind = request.address().kind();
             return Symbols.COPY.equals(source.getDistributionMode())
@@ -54,8 +54,8 @@ final class Sources {
                             describe(
                                     client,
                                     link,
-                                    created,
-                                    source.setAddress(Addresses.format(created))));
+                                    DestinationName.parse(created),
+                                    source.setAddress(DestinationName.format(created))));
         } else if (source.getAddress() == null) {
             throw new QueueException(Reason.DESTINATION_INVALID, "The source has no address");
         }
@@ -63,7 +63,7 @@ final class Sources {
                 describe(
                         client,
                         link,
-                        Addresses.parse(
+                        DestinationName.parse(
                                 source.getAddress(), Symbols.kindOf(source.getCapabilities())),
                         source);
         boolean needsClientId = resolved.has(Option.DURABLE) && !resolved.has(Option.SHARED);
@@ -80,7 +80,7 @@ final class Sources {
                 .thenApply(found -> {
                     Source source =
                             new Source()
-                                    .setAddress(Addresses.format(found.address()))
+                                    .setAddress(DestinationName.format(found.address()))
                                     .setCapabilities(Symbols.TOPIC)
                                     .setDurable(TerminusDurability.UNSETTLED_STATE)
                                     .setExpiryPolicy(TerminusExpiryPolicy.NEVER);
@@ -90,14 +90,23 @@ final class Sources {
                                         Symbol.valueOf("jms-selector"),
                                         new Filter(SELECTOR_CODE, found.selector())));
                     }
-                    return new Resolved(found, source);
+                    return new Resolved(found, source, (byte) 0);
                 });
     }
 
     private static Resolved describe(
-            Client client, Sender link, QueueAddress address, Source source) {
+            Client client, Sender link, DestinationName named, Source source) {
+        // As with ActiveMQ, the link's credit takes the place of the option prefetchSize.
+        QueueAddress address = named.address();
+        DestinationName.checkRetroactive(isSet(named, "retroactive"), address);
         Set<Option> options = EnumSet.noneOf(Option.class);
-        String selector = "";
+        if (isSet(named, "exclusive")) {
+            options.add(Option.EXCLUSIVE);
+        }
+        if (isSet(named, "noLocal")) {
+            options.add(Option.NO_LOCAL);
+        }
+        String selector = named.options().getOrDefault("selector", "");
         for (Map.Entry<Symbol, Object> filter :
                 Objects.requireNonNullElse(source.getFilter(), Map.<Symbol, Object>of())
                         .entrySet()) {
@@ -129,7 +138,14 @@ final class Sources {
                 }
             }
         }
-        return new Resolved(new ConsumerRequest(address, selector, name, options), source);
+        return new Resolved(
+                new ConsumerRequest(address, selector, name, options),
+                source,
+                Byte.parseByte(named.options().getOrDefault("priority", "0")));
+    }
+
+    private static boolean isSet(DestinationName name, String option) {
+        return Boolean.parseBoolean(name.options().get(option));
     }
 
     private static boolean is(DescribedType filter, Symbol name, UnsignedLong code) {

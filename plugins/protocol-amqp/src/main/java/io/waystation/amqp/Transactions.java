@@ -47,9 +47,9 @@ final class Transactions {
             this.coordinator = coordinator;
         }
 
-        CompletionStage<Void> send(QueueMessage message) {
-            targets.add(message.destination());
-            return transaction.send(List.of(message));
+        CompletionStage<Void> send(List<QueueMessage> copies) {
+            copies.forEach(copy -> targets.add(copy.destination()));
+            return transaction.send(copies);
         }
 
         void settle(long deliveryId, Settlement settlement) {

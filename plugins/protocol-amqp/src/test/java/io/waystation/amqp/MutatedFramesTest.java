@@ -13,6 +13,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.waystation.amqp.message.MessageDecoder;
 import io.waystation.amqp.message.MessageEncoder;
+import io.waystation.internal.queue.DestinationName;
 import io.waystation.spi.protocol.ClientConnection;
 import io.waystation.spi.protocol.FrameReader;
 import io.waystation.spi.protocol.queue.QueueAddress;
@@ -160,19 +161,14 @@ class MutatedFramesTest {
     private static boolean convert(byte[] bytes) {
         QueueMessage message;
         try {
-            message = MessageDecoder.decode(bytes, QUEUE, 0);
+            message = MessageDecoder.decode(bytes, DestinationName.parse(QUEUE), 0).getFirst();
         } catch (QueueException e) {
             return false;
         }
+        ByteBuf encoded = MessageEncoder.encode(new QueueDelivery(1, 1, message), QUEUE, 0);
         assertNotNull(
                 MessageDecoder.decode(
-                        ByteBufUtil.getBytes(
-                                MessageEncoder.encode(
-                                        new QueueDelivery(1, 1, message),
-                                        message.destination(),
-                                        0)),
-                        QUEUE,
-                        0));
+                        ByteBufUtil.getBytes(encoded), DestinationName.parse(QUEUE), 0));
         return true;
     }
 

@@ -1,5 +1,6 @@
 package io.waystation.openwire;
 
+import io.waystation.internal.queue.DestinationName;
 import io.waystation.openwire.message.Addresses;
 import io.waystation.openwire.message.Messages;
 import io.waystation.spi.protocol.queue.ConsumerRequest;
@@ -77,12 +78,7 @@ final class Subscriber implements Reader, QueueConsumer.Listener {
     }
 
     private static ConsumerRequest requestOf(ConsumerInfo info, QueueAddress source) {
-        // A queue keeps its messages anyway.
-        if (info.isRetroactive() && info.getDestination().isTopic()) {
-            throw new QueueException(
-                    Reason.UNSUPPORTED,
-                    "The option consumer.retroactive is not supported for a topic");
-        }
+        DestinationName.checkRetroactive(info.isRetroactive(), source);
         Set<Option> options = EnumSet.noneOf(Option.class);
         if (info.isDurable()) {
             options.add(Option.DURABLE);

@@ -82,7 +82,7 @@ final class Commands {
         }
         QueueAddress source =
                 frame.command.equals("SUBSCRIBE")
-                        ? client.destinations().parse(frame.require("destination"))
+                        ? client.destinations().parse(frame.require("destination")).address()
                         : null;
         return withCreations(sender.call(source, frame.bytes(), () -> start(frame)));
     }

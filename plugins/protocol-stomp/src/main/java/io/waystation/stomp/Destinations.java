@@ -1,21 +1,21 @@
 package io.waystation.stomp;
 
+import io.waystation.internal.queue.DestinationName;
 import io.waystation.spi.protocol.queue.QueueAddress;
 import io.waystation.spi.protocol.queue.QueueAddress.Kind;
 import io.waystation.spi.protocol.queue.QueueConnection;
 import io.waystation.spi.protocol.queue.QueueException;
 import io.waystation.spi.protocol.queue.QueueException.Reason;
 
-import java.net.URLDecoder;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Converts ActiveMQ's destination names. A client chooses the names of its temporary destinations,
@@ -24,7 +24,10 @@ import java.util.stream.Stream;
 final class Destinations {
     private static final int TEMPORARIES_MAX = 10_000;
     private static final int NAME_CHARS_MAX = 255;
-    private static final int PARTS_MAX = 100;
+
+    /** A part of a list, if it has one of STOMP's prefixes. */
+    private static final Pattern PREFIXED =
+            Pattern.compile("(?<=^|,)\\s*+/(queue|topic|(?:remote-)?temp-(?:queue|topic))/([^,]*)");
 
     private final QueueConnection queues;
     private final Map<String, QueueAddress> ownByName = new HashMap<>();
@@ -35,58 +38,13 @@ final class Destinations {
         this.queues = queues;
     }
 
-    /** Turns the options in the destination of a SUBSCRIBE into the headers that mean the same. */
-    static void addOptionsTo(Frame frame) {
-        String destination = frame.require("destination");
-        int start = destination.indexOf('?');
-        if (start >= 0) {
-            for (String option : destination.substring(start + 1).split("&", -1)) {
-                String[] parts = option.split("=", 2);
-                frame.with(headerOf(parts[0]), decode(parts.length == 1 ? "" : parts[1]));
-            }
-        }
-    }
-
-    private static String decode(String value) {
-        try {
-            return URLDecoder.decode(value, StandardCharsets.UTF_8);
-        } catch (IllegalArgumentException _) {
-            throw invalid("The value of a destination option must be URL-encoded");
-        }
-    }
-
-    private static String headerOf(String option) {
-        return switch (option) {
-            case "consumer.selector" -> "selector";
-            case "consumer.prefetchSize",
-                    "consumer.exclusive",
-                    "consumer.noLocal",
-                    "consumer.priority",
-                    "consumer.retroactive",
-                    "consumer.dispatchAsync" ->
-                    option.replace("consumer.", "activemq.");
-            default -> throw Frame.unsupported("The destination option " + option);
-        };
-    }
-
-    /** Returns the destinations of a send, which may list queues and topics. */
-    List<QueueAddress> parseAll(String names) {
-        String[] parts = names.split("\\?", 2)[0].split(",\\s*(?=/)", PARTS_MAX + 1);
-        if (parts.length > PARTS_MAX) {
-            throw invalid("A composite destination must have at most " + PARTS_MAX + " parts");
-        }
-        return Stream.of(parts).map(this::parseOne).distinct().toList();
-    }
-
-    /** Returns the destination of a subscription or a reply, which may list several of one kind. */
-    QueueAddress parse(String names) {
-        List<QueueAddress> parts = parseAll(names);
-        Kind kind = parts.getFirst().kind();
-        if (parts.stream().anyMatch(part -> part.kind() != kind)) {
-            throw invalid("Only a SEND can combine queues with topics");
-        }
-        return new QueueAddress(
-                kind, parts.stream().map(QueueAddress::name).collect(Collectors.joining(",")));
+    /** Reads a name. ActiveMQ takes one without a prefix for a queue too. */
+    DestinationName parse(String written) {
+        int end = written.contains("?") ? written.indexOf('?') : written.length();
+        String parts =
+                PREFIXED.matcher(written.substring(0, end))
+                        .replaceAll(part -> Matcher.quoteReplacement(qualified(part)));
+        return DestinationName.parse(parts + written.substring(end), Kind.QUEUE);
     }
 
     String format(QueueAddress address) {
@@ -105,20 +63,13 @@ final class Destinations {
         return all;
     }
 
-    private QueueAddress parseOne(String written) {
-        String name = written.strip();
-        for (Kind kind : Kind.values()) {
-            if (name.startsWith(prefixOf(kind))) {
-                return new QueueAddress(kind, checked(name.substring(prefixOf(kind).length())));
-            }
+    private String qualified(MatchResult part) {
+        String prefix = part.group(1);
+        if (!prefix.startsWith("temp-")) {
+            return prefix.replace("remote-", "") + "://" + part.group(2);
         }
-        if (name.startsWith("/temp-queue/")) {
-            return own(name, Kind.TEMPORARY_QUEUE);
-        } else if (name.startsWith("/temp-topic/")) {
-            return own(name, Kind.TEMPORARY_TOPIC);
-        }
-        // ActiveMQ takes any other name for a queue too.
-        return new QueueAddress(Kind.QUEUE, checked(name));
+        Kind kind = prefix.equals("temp-queue") ? Kind.TEMPORARY_QUEUE : Kind.TEMPORARY_TOPIC;
+        return DestinationName.format(own(part.group().strip(), kind));
     }
 
     private QueueAddress own(String name, Kind kind) {
@@ -126,7 +77,8 @@ final class Destinations {
         if (known != null) {
             return known;
         } else if (ownByName.size() == TEMPORARIES_MAX || name.length() > NAME_CHARS_MAX) {
-            throw invalid(
+            throw new QueueException(
+                    Reason.DESTINATION_INVALID,
                     "A connection may have "
                             + TEMPORARIES_MAX
                             + " temporary destinations, with names of up to "
@@ -140,15 +92,6 @@ final class Destinations {
         return address;
     }
 
-    private static String checked(String name) {
-        if (name.startsWith("ActiveMQ.Advisory.")
-                || name.startsWith("ActiveMQ.Statistics.")
-                || name.equals("ActiveMQ.Scheduler.Management")) {
-            throw Frame.unsupported("An advisory, statistics or scheduler destination");
-        }
-        return name;
-    }
-
     private static String prefixOf(Kind kind) {
         return switch (kind) {
             case QUEUE -> "/queue/";
@@ -156,9 +99,5 @@ final class Destinations {
             case TEMPORARY_QUEUE -> "/remote-temp-queue/";
             case TEMPORARY_TOPIC -> "/remote-temp-topic/";
         };
-    }
-
-    private static QueueException invalid(String message) {
-        return new QueueException(Reason.DESTINATION_INVALID, message);
     }
 }

@@ -80,7 +80,7 @@ final class Messages {
         String replyTo = frame.find("reply-to");
         QueueBody body = bodyOf(frame);
         List<String> sources = List.of(frame.get(RECEIVED_FROM, "").split(","));
-        return destinations.parseAll(frame.require("destination")).stream()
+        return destinations.parse(frame.require("destination")).parts().stream()
                 .map(target ->
                         QueueMessage.to(target, body)
                                 .id(id)
@@ -92,7 +92,10 @@ final class Messages {
                                                         "priority", DEFAULT_PRIORITY, PRIORITY_MAX))
                                 .expirationMs(frame.number("expires", 0, TIME_MS_MAX))
                                 .correlationId(withoutSuffix(frame.find("correlation-id")))
-                                .replyTo(replyTo == null ? null : destinations.parse(replyTo))
+                                .replyTo(
+                                        replyTo == null
+                                                ? null
+                                                : destinations.parse(replyTo).address())
                                 .type(frame.find("type"))
                                 .properties(properties)
                                 .sentBack(sources.contains(destinations.format(target)))

@@ -1,6 +1,7 @@
 package io.waystation.stomp;
 
 import io.netty.channel.ChannelFuture;
+import io.waystation.internal.queue.DestinationName;
 import io.waystation.spi.protocol.queue.ConsumerRequest;
 import io.waystation.spi.protocol.queue.ConsumerRequest.Option;
 import io.waystation.spi.protocol.queue.QueueAddress;
@@ -61,7 +62,11 @@ final class Subscription implements QueueConsumer.Listener {
     Subscription(Client client, Frame frame) {
         this.client = client;
         id = frame.find("id");
-        Destinations.addOptionsTo(frame);
+        DestinationName name = client.destinations().parse(frame.require("destination"));
+        name.options()
+                .forEach((option, value) ->
+                        frame.with(
+                                option.equals("selector") ? option : "activemq." + option, value));
         messageIds =
                 client.outgoing().version() == Version.V1_0 ? client.messageIds() : new HashSet<>();
         mode =
@@ -77,7 +82,7 @@ final class Subscription implements QueueConsumer.Listener {
         if (prefetch == 0) {
             throw Frame.unsupported("A prefetch of 0");
         }
-        ConsumerRequest request = requestOf(frame, client.destinations());
+        ConsumerRequest request = requestOf(frame, name.address());
         byte priority = (byte) frame.number("activemq.priority", 0, Byte.MAX_VALUE);
         source = request.address();
         consumer = client.queues().consume(request, this);
@@ -96,15 +101,11 @@ final class Subscription implements QueueConsumer.Listener {
                 frame.get("activemq.subcriptionName", frame.get("durable-subscription-name", "")));
     }
 
-    private static ConsumerRequest requestOf(Frame frame, Destinations destinations) {
-        QueueAddress address = destinations.parse(frame.require("destination"));
-        if (frame.flag("browser")
-                || (frame.flag("activemq.retroactive") && address.kind() != Kind.QUEUE)
-                || frame.find("transformation") != null) {
+    private static ConsumerRequest requestOf(Frame frame, QueueAddress address) {
+        DestinationName.checkRetroactive(frame.flag("activemq.retroactive"), address);
+        if (frame.flag("browser") || frame.find("transformation") != null) {
             throw new QueueException(
-                    Reason.UNSUPPORTED,
-                    "The headers browser, transformation and, for a topic, activemq.retroactive are"
-                            + " not supported");
+                    Reason.UNSUPPORTED, "The headers browser and transformation are not supported");
         }
         String name = durableNameOf(frame);
         Set<Option> options = EnumSet.of(Option.CONVERT_STRINGS);

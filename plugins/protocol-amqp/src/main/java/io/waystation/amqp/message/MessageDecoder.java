@@ -3,8 +3,10 @@ package io.waystation.amqp.message;
 import io.waystation.amqp.codec.Descriptor;
 import io.waystation.amqp.codec.Value;
 import io.waystation.amqp.codec.ValueWriter;
+import io.waystation.internal.queue.DestinationName;
 import io.waystation.spi.protocol.queue.QueueAddress;
 import io.waystation.spi.protocol.queue.QueueAddress.Kind;
+import io.waystation.spi.protocol.queue.QueueBody;
 import io.waystation.spi.protocol.queue.QueueException;
 import io.waystation.spi.protocol.queue.QueueException.Reason;
 import io.waystation.spi.protocol.queue.QueueMessage;
@@ -42,11 +44,13 @@ public final class MessageDecoder {
     }
 
     /**
-     * Converts a message, or throws a {@link QueueException}.
+     * Returns the copies of a message, one for each destination, or throws a {@link
+     * QueueException}.
      *
-     * @param target the link's destination, or null if the message names its own
+     * @param target the link's destinations, or null if the message names its own
      */
-    public static QueueMessage decode(byte[] encoded, @Nullable QueueAddress target, long nowMs) {
+    public static List<QueueMessage> decode(
+            byte[] encoded, @Nullable DestinationName target, long nowMs) {
         return new MessageDecoder(encoded, nowMs).build(target);
     }
 
@@ -56,10 +60,10 @@ public final class MessageDecoder {
         return body == null ? Value.NULL : body.described();
     }
 
-    private QueueMessage build(@Nullable QueueAddress target) {
+    private List<QueueMessage> build(@Nullable DestinationName target) {
         // A forwarded message still has the annotation of its earlier destination's kind. JMS
         // clients do not depend on it, because they use the prefix that the connection announces.
-        QueueAddress destination = target != null ? target : address(Names.TO_FIELD, 0);
+        DestinationName destination = target != null ? target : address(Names.TO_FIELD, 0);
         if (destination == null) {
             throw new QueueException(
                     Reason.DESTINATION_INVALID,
@@ -89,10 +93,20 @@ public final class MessageDecoder {
                         sections.get(Descriptor.PROPERTIES),
                         readProperties(),
                         sections.get(Descriptor.FOOTER));
-        String id = Ids.read(fields[Names.MESSAGE_ID_FIELD], true);
-        return QueueMessage.to(destination, body.body())
-                // Operators and the consumers of other protocols find a message by its id.
-                .id(id == null ? "ID:" + UUID.randomUUID() : id)
+        // Operators and the consumers of other protocols find a message by its id.
+        String id =
+                Objects.requireNonNullElseGet(
+                        Ids.read(fields[Names.MESSAGE_ID_FIELD], true),
+                        () -> "ID:" + UUID.randomUUID());
+        QueueMessage.Original kept = original.store();
+        return destination.parts().stream()
+                .map(part -> copyTo(part, body.body(), header).id(id).original(kept).build())
+                .toList();
+    }
+
+    private QueueMessage.Builder copyTo(QueueAddress destination, QueueBody body, Value[] header) {
+        DestinationName replyTo = address(Names.REPLY_TO_FIELD, annotation(Names.REPLY_KIND, 0));
+        return QueueMessage.to(destination, body)
                 .persistent(header[0].isTrue())
                 .priority(Math.clamp(header[1].number(DEFAULT_PRIORITY), 0, PRIORITY_MAX))
                 .expirationMs(timeOf(fields[Names.EXPIRY_FIELD].number(0), header[2].number(0)))
@@ -102,12 +116,10 @@ public final class MessageDecoder {
                                 annotation(Names.DELIVERY_DELAY, 0)))
                 .timestampMs(fields[Names.CREATION_FIELD].number(0))
                 .correlationId(Ids.read(fields[Names.CORRELATION_ID_FIELD], false))
-                .replyTo(address(Names.REPLY_TO_FIELD, annotation(Names.REPLY_KIND, 0)))
+                .replyTo(replyTo == null ? null : replyTo.address())
                 .type(fields[Names.SUBJECT_FIELD].text())
                 .properties(properties)
-                .sentBack(wasReceivedFrom(destination))
-                .original(original.store())
-                .build();
+                .sentBack(wasReceivedFrom(destination));
     }
 
     private boolean wasReceivedFrom(QueueAddress destination) {
@@ -115,7 +127,7 @@ public final class MessageDecoder {
         for (int i = 0; i < entries.length; i += 2) {
             if (Names.RECEIVED_FROM.equals(entries[i].toSimple())
                     && entries[i + 1].toSimple() instanceof String sources) {
-                return List.of(sources.split(",")).contains(Addresses.format(destination));
+                return List.of(sources.split(",")).contains(DestinationName.format(destination));
             }
         }
         return false;
@@ -157,13 +169,11 @@ public final class MessageDecoder {
         return map.count() == 0 ? Value.NULL : map;
     }
 
-    private @Nullable QueueAddress address(int field, long code) {
+    private @Nullable DestinationName address(int field, long code) {
         String address = fields[field].text();
         Kind kind =
-                code < 0 || code >= Addresses.KINDS.size()
-                        ? Kind.QUEUE
-                        : Addresses.KINDS.get((int) code);
-        return address == null || address.isEmpty() ? null : Addresses.parse(address, kind);
+                code < 0 || code >= Names.KINDS.size() ? Kind.QUEUE : Names.KINDS.get((int) code);
+        return address == null || address.isEmpty() ? null : DestinationName.parse(address, kind);
     }
 
     private long annotation(String name, long absent) {

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.waystation.amqp.codec.Descriptor;
 import io.waystation.amqp.codec.Value;
 import io.waystation.amqp.codec.ValueWriter;
+import io.waystation.internal.queue.DestinationName;
 import io.waystation.spi.protocol.queue.QueueAddress;
 import io.waystation.spi.protocol.queue.QueueBody;
 import io.waystation.spi.protocol.queue.QueueDelivery;
@@ -74,7 +75,10 @@ public final class MessageEncoder {
             out.describe(Descriptor.DELIVERY_ANNOTATIONS);
             out.map(() -> {
                 out.symbol(Names.RECEIVED_FROM);
-                out.write(Addresses.format(message.destination()) + "," + Addresses.format(source));
+                out.write(
+                        DestinationName.format(message.destination())
+                                + ","
+                                + DestinationName.format(source));
             });
         }
     }
@@ -131,7 +135,7 @@ public final class MessageEncoder {
     private void annotations() {
         out.symbol(Names.BODY_TYPE);
         out.write(Bodies.jmsTypeOf(message.body()));
-        kind(Names.DESTINATION_KIND, message.destination());
+        kind(Names.DESTINATION_KIND, message.location());
         kind(Names.REPLY_KIND, message.replyTo());
         if (message.deliveryTimeMs() != 0) {
             out.symbol(Names.DELIVERY_TIME);
@@ -142,7 +146,7 @@ public final class MessageEncoder {
     private void kind(String annotation, @Nullable QueueAddress address) {
         if (address != null) {
             out.symbol(annotation);
-            out.write((byte) Addresses.KINDS.indexOf(address.kind()));
+            out.write((byte) Names.KINDS.indexOf(address.kind()));
         }
     }
 
@@ -151,9 +155,9 @@ public final class MessageEncoder {
         Object group = message.properties().get(Names.GROUP_ID);
         Ids.write(message.id(), out);
         out.write(userId());
-        out.write(Addresses.format(message.destination()));
+        out.write(DestinationName.format(message.location()));
         out.write(message.type());
-        out.write(replyTo == null ? null : Addresses.format(replyTo));
+        out.write(replyTo == null ? null : DestinationName.format(replyTo));
         Ids.write(message.correlationId(), out);
         if (message.body() instanceof QueueBody.Serialized) {
             out.symbol(Names.SERIALIZED);

@@ -1,5 +1,7 @@
 package io.waystation.amqp.message;
 
+import io.waystation.spi.protocol.queue.QueueAddress.Kind;
+
 import java.util.List;
 
 /**
@@ -27,6 +29,10 @@ final class Names {
     static final String RECEIVED_FROM = "x-opt-waystation-received-from";
 
     static final List<String> KEYS = List.of("DEDUPLICATION_KEY", "_AMQ_DUPL_ID");
+
+    /** The kinds of destination in the order of their codes. */
+    static final List<Kind> KINDS =
+            List.of(Kind.QUEUE, Kind.TOPIC, Kind.TEMPORARY_QUEUE, Kind.TEMPORARY_TOPIC);
 
     static final byte PLAIN = 0;
     static final byte OBJECT = 1;
