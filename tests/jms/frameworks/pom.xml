@@ -11,7 +11,7 @@
   </parent>
   <artifactId>waystation-jms-framework-tests</artifactId>
   <name>Waystation JMS framework tests</name>
-  <description>Spring JMS, pooled-jms, Camel and Narayana on the packaged Jakarta jar; never shipped</description>
+  <description>Spring, pooled-jms, Camel and Narayana on the packaged Jakarta jar and ActiveMQ's client; never shipped</description>
   <dependencies>
     <dependency>
       <groupId>io.waystation</groupId>
@@ -36,6 +36,25 @@
       <artifactId>spring-jms</artifactId>
       <version>7.1.1</version>
       <scope>test</scope>
+    </dependency>
+    <!-- Camel would otherwise choose an older version than Spring Boot's. -->
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-context</artifactId>
+      <version>7.1.1</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-activemq</artifactId>
+      <version>${spring-boot.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>org.springframework.boot</groupId>
+          <artifactId>spring-boot-starter-logging</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.messaginghub</groupId>
