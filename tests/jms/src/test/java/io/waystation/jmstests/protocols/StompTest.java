@@ -129,6 +129,42 @@ class StompTest {
         }
     }
 
+    /** These are the frames of stomp-php's dialect for ActiveMQ. */
+    @Test
+    void aSubscriptionThatIsNamedAfterItsClientIdCollectsWhileItIsAway() throws IOException {
+        String topic = "/topic/" + UUID.randomUUID();
+        String[] headers = {
+            "id:1",
+            "destination:" + topic,
+            "ack:client",
+            "activemq.prefetchSize:1",
+            "activemq.subscriptionName:" + topic
+        };
+        StompClient first = connect("1.2", "client-id:" + topic);
+        first.confirm("SUBSCRIBE", "", headers);
+        first.confirm("DISCONNECT", "");
+        producer.send(topic, "0", "1", "2");
+        StompClient second = connect("1.2", "client-id:" + topic);
+        second.write("SUBSCRIBE", "", headers);
+        for (String body : List.of("0", "1", "2")) {
+            second.write("ACK", "", "id:" + second.expectMessage(body).get("ack"));
+        }
+    }
+
+    @Test
+    void aRetroactiveConsumerOfAQueueWithAHigherPriorityIsServedFirst() throws IOException {
+        connect("1.2").confirm("SUBSCRIBE", "", "id:s", toQueue);
+        StompClient preferred = connect("1.2");
+        preferred.confirm(
+                "SUBSCRIBE",
+                "",
+                "id:s",
+                toQueue + "?consumer.priority=10&consumer.retroactive=true");
+        producer.send(queue, "0", "1");
+        preferred.expectMessage("0");
+        preferred.expectMessage("1");
+    }
+
     @Test
     void eachCopyOfAMessageIsAcknowledgedAlone() throws IOException {
         String topic = "destination:/topic/" + name;
