@@ -12,7 +12,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** What the consumers, producers and transactions of a client share after its login. */
-record Client(QueueConnection queues, Outgoing outgoing, Announcements announcements) {
+record Client(
+        QueueConnection queues,
+        Outgoing outgoing,
+        Announcements announcements,
+        Negotiation format) {
     static final CompletionStage<Void> DONE = CompletableFuture.completedStage(null);
 
     /** Throws if there are already as many objects of a kind as a connection may have. */

@@ -22,6 +22,9 @@ import java.util.stream.Stream;
  * them.
  */
 final class Dispatched {
+    /** Limits the doubt that one message causes if its client never acknowledges it. */
+    private static final int SUSPECTED_MAX = 1_000;
+
     private final NavigableMap<Long, Entry> entries = new TreeMap<>();
 
     /** The messages that may be among the {@link #unidentified} ones. */
@@ -36,8 +39,15 @@ final class Dispatched {
      */
     private long lastUnorderedId;
 
+    private final boolean reportsRecoveries;
     private long firstId = Long.MAX_VALUE;
     private long lastId;
+    private long lastAcknowledgedId;
+
+    /** Creates the list of a client that may or may not {@link Negotiation#reportsRecoveries}. */
+    Dispatched(boolean reportsRecoveries) {
+        this.reportsRecoveries = reportsRecoveries;
+    }
 
     static final class Entry {
         final long id;
@@ -50,6 +60,12 @@ final class Dispatched {
 
         /** The transaction that has acknowledged the message, if any. */
         @Nullable Work work;
+
+        /** The transaction that has acknowledged it and failed, until the client reports that. */
+        @Nullable Work failedWork;
+
+        /** The last message that a client may have counted in its place. */
+        long lastRivalId;
 
         Entry(long id, MessageId messageId, int priority) {
             this.priority = priority;
@@ -120,10 +136,17 @@ final class Dispatched {
     List<Entry> receivedBy(MessageAck ack) {
         int count = ack.getMessageCount();
         Entry last = find(ack.getLastMessageId(), count == 1);
-        if (last == null || (count == 1 && unidentified == 0)) {
-            return last == null ? List.of() : List.of(last);
+        if (last == null) {
+            return List.of();
         }
         Entry first = count == 1 ? last : find(ack.getFirstMessageId(), false);
+        if (first != null && !reportsRecoveries) {
+            suspectRecovery(first, last, count);
+        }
+        lastAcknowledgedId = Math.max(lastAcknowledgedId, last.id);
+        if (count == 1 && unidentified == 0) {
+            return List.of(last);
+        }
         // After a reconnect, the count can include messages that have not been dispatched here.
         int counted = first == null ? Integer.MAX_VALUE : unidentified + count;
         Set<Entry> received = certainlyReceived(first, last, counted);
@@ -147,6 +170,38 @@ final class Dispatched {
         return received.stream().sorted(Comparator.comparingLong(each -> each.id)).toList();
     }
 
+    /**
+     * Any acknowledgement that does not continue the previous one may follow an unreported
+     * recovery. Even one that does may have counted another message instead of a recovered one: an
+     * older one that is unacknowledged, or a later one of a higher priority, which shows once the
+     * acknowledgements reach it.
+     */
+    private void suspectRecovery(Entry first, Entry last, int count) {
+        Long nextId = entries.higherKey(lastAcknowledgedId);
+        Collection<Entry> range =
+                first.id > last.id
+                        ? List.of()
+                        : entries.subMap(first.id, true, last.id, true).values();
+        boolean mayCountOlder =
+                unidentified < SUSPECTED_MAX && entries.headMap(first.id).size() > unidentified;
+        if (nextId == null || nextId != first.id || range.size() != count || mayCountOlder) {
+            lastUnorderedId = lastId;
+        } else if (count > 2) {
+            int lowest = range.stream().mapToInt(each -> each.priority).min().orElseThrow();
+            long lastRivalId = lastRivalAfter(last, lowest);
+            range.forEach(each -> each.lastRivalId = lastRivalId);
+        }
+    }
+
+    /** Returns the last of the later messages whose priority is above a given one, or 0. */
+    private long lastRivalAfter(Entry entry, int priority) {
+        return entries.tailMap(entry.id, false).reversed().values().stream()
+                .filter(each -> each.priority > priority)
+                .findFirst()
+                .map(each -> each.id)
+                .orElse(0L);
+    }
+
     /** An older message was ahead of the last one in the client, unless its priority is lower. */
     private Set<Entry> certainlyReceived(@Nullable Entry first, Entry last, int countMax) {
         Set<Entry> named = new HashSet<>(List.of(last));
@@ -161,7 +216,7 @@ final class Dispatched {
         entries.headMap(last.id).values().stream()
                 .filter(each -> first == null || each.id > first.id || inDoubt.contains(each))
                 .filter(each -> each.priority >= last.priority)
-                .filter(each -> each.id > lastUnorderedId)
+                .filter(each -> each.id > lastUnorderedId && each.lastRivalId <= last.id)
                 .forEach(all::add);
         return all.size() <= countMax ? all : named;
     }
@@ -176,13 +231,44 @@ final class Dispatched {
         }
         int count = ack.getMessageCount();
         boolean isReversed = !range.getLast().messageId.equals(ack.getLastMessageId());
+        boolean wasOrdered = !isReversed && range.getLast().id > lastUnorderedId;
         if (!ack.isExpiredAck()
                 && (isReversed || !isInOrder(range.getFirst(), range.getLast(), count))) {
             lastUnorderedId = lastId;
         }
-        return range.size() > count
-                ? Stream.of(range.getFirst(), range.getLast()).distinct().toList()
-                : range;
+        Entry newest = range.getLast();
+        List<Entry> rolledBack = ack.isExpiredAck() ? List.of() : takeRolledBackWith(newest);
+        if (rolledBack.size() == count) {
+            return rolledBack;
+        }
+        // A client that sorts may have counted another message instead of one that it has skipped.
+        boolean isExact =
+                wasOrdered
+                        && range.size() == count
+                        && entries.lowerKey(range.getFirst().id) == null
+                        && lastRivalAfter(newest, newest.priority) == 0;
+        List<Entry> seen =
+                range.stream()
+                        .filter(each ->
+                                isExact
+                                        || each.hasBeenRolledBack
+                                        || each.id == range.getFirst().id
+                                        || each.priority >= newest.priority)
+                        .toList();
+        return seen.size() > count ? Stream.of(range.getFirst(), newest).distinct().toList() : seen;
+    }
+
+    /** A client that sorts has acknowledged each message of a transaction as it received it. */
+    private List<Entry> takeRolledBackWith(Entry entry) {
+        Work work = entry.failedWork;
+        List<Entry> taken =
+                work == null
+                        ? List.of()
+                        : entries.values().stream()
+                                .filter(each -> work.equals(each.failedWork))
+                                .toList();
+        taken.forEach(each -> each.failedWork = null);
+        return taken;
     }
 
     /** Returns whether a range is the oldest messages, and no priority can have reordered them. */

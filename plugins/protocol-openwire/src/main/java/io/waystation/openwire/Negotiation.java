@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.util.Map;
 import java.util.Objects;
+import java.util.regex.Pattern;
 
 /**
  * What a client's {@link WireFormatInfo} and the node's own agree on.
@@ -18,6 +19,17 @@ import java.util.Objects;
  */
 record Negotiation(int version, long inactivityMs, long frameBytesMax, String client) {
     private static final long INACTIVITY_MS = 30_000;
+
+    private static final Pattern REPORTS_RECOVERIES =
+            Pattern.compile("ActiveMQ (5\\.(17\\.[3-9]|1[89]\\.)|[6-9]\\.|[1-9][0-9]\\.).*");
+
+    /**
+     * Returns whether the client reports every recovery. Before 5.17.3, the Java client omits one
+     * whose last message was delivered for the first time, and so may other clients.
+     */
+    boolean reportsRecoveries() {
+        return REPORTS_RECOVERIES.matcher(client).matches();
+    }
 
     /** Returns the node's offer. A feature is used only if both sides offer it. */
     static WireFormatInfo offer() throws IOException {

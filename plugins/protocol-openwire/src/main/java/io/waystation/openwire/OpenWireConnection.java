@@ -174,7 +174,10 @@ final class OpenWireConnection implements ConnectionListener, QueueListener {
         }
         queues = opening;
         decoder.noteLogin();
-        commands = new Commands(new Client(opening, outgoing, announcements));
+        commands =
+                new Commands(
+                        new Client(
+                                opening, outgoing, announcements, Objects.requireNonNull(format)));
         CompletionStage<Void> claimed =
                 info.getClientId() == null ? Client.DONE : opening.claim(info.getClientId());
         opening.opened()

@@ -45,7 +45,7 @@ final class Subscriber implements Reader, QueueConsumer.Listener {
     private final ConsumerInfo info;
     private final QueueAddress source;
     private final QueueConsumer consumer;
-    private final Dispatched dispatched = new Dispatched();
+    private final Dispatched dispatched;
 
     /** The hashes of the latest message groups, whose names may be long. */
     private final SequencedSet<Integer> groups = new LinkedHashSet<>();
@@ -70,6 +70,7 @@ final class Subscriber implements Reader, QueueConsumer.Listener {
     Subscriber(Client client, ConsumerInfo info) {
         this.client = client;
         this.info = info;
+        dispatched = new Dispatched(client.format().reportsRecoveries());
         source = Addresses.of(info.getDestination());
         consumer = client.queues().consume(requestOf(info, source), this);
         consumer.setPriority(info.getPriority());

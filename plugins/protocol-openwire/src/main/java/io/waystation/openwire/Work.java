@@ -83,6 +83,7 @@ final class Work {
                 each.consumer.remove(each.entry);
             } else if (each.entry.work == this) {
                 each.entry.work = null;
+                each.entry.failedWork = this;
             }
         }
         acknowledged.clear();

@@ -8,6 +8,7 @@ import org.apache.activemq.command.MessageId;
 import org.apache.activemq.command.ProducerId;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.ArrayList;
@@ -21,7 +22,9 @@ import java.util.stream.IntStream;
 /** Compares what is settled with what a model of ActiveMQ's client has acknowledged. */
 final class DispatchedTest {
     private static final class ModelClient {
-        final Dispatched dispatched = new Dispatched();
+        final Dispatched dispatched;
+        final Set<Dispatched.Entry> recovered = new HashSet<>();
+        final boolean reports;
         final List<Dispatched.Entry> prefetch = new ArrayList<>();
         final List<Dispatched.Entry> received = new ArrayList<>();
         final List<Dispatched.Entry> waiting = new ArrayList<>();
@@ -29,7 +32,9 @@ final class DispatchedTest {
         final boolean sorts;
         long lastId;
 
-        ModelClient(boolean sorts) {
+        ModelClient(boolean sorts, boolean reports) {
+            this.reports = reports;
+            dispatched = new Dispatched(reports);
             this.sorts = sorts;
         }
 
@@ -53,9 +58,18 @@ final class DispatchedTest {
                 return;
             }
             MessageAck ack = ack(MessageAck.REDELIVERED_ACK_TYPE);
-            dispatched
-                    .failedBy(ack, dispatched.rangeOf(ack))
-                    .forEach(entry -> entry.hasBeenRolledBack = true);
+            if (reports || recovered.contains(received.getLast())) {
+                for (Dispatched.Entry failed : dispatched.failedBy(ack, dispatched.rangeOf(ack))) {
+                    assertTrue(
+                            !reports
+                                    || received.contains(failed)
+                                    || recovered.contains(failed)
+                                    || acknowledged.contains(failed),
+                            "An unseen message has failed");
+                    failed.hasBeenRolledBack = true;
+                }
+            }
+            recovered.addAll(received);
             if (blocks) {
                 prefetch.addAll(0, received);
             } else {
@@ -95,7 +109,7 @@ final class DispatchedTest {
 
     @Test
     void aPrefetchedMessageIsNotTakenForOneThatOvertookAnUnreportedRedelivery() {
-        ModelClient client = new ModelClient(false);
+        ModelClient client = new ModelClient(false, false);
         List.of(4, 4, 4).forEach(client::arrive);
         client.prefetch.add(client.prefetch.removeFirst());
         client.received.addAll(client.prefetch);
@@ -108,7 +122,7 @@ final class DispatchedTest {
 
     @Test
     void aBatchThatIsRedeliveredInOrderIsSettledAtOnce() {
-        ModelClient client = new ModelClient(false);
+        ModelClient client = new ModelClient(false, true);
         List.of(4, 4, 4, 4).forEach(client::arrive);
         IntStream.range(0, 3).forEach(_ -> client.receive());
         client.recover(true);
@@ -120,11 +134,37 @@ final class DispatchedTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"never", "blocking", "nonBlocking"})
-    void onlyAcknowledgedMessagesAreSettledAndAllOfThemInTheEnd(String redelivery) {
+    @ValueSource(booleans = {true, false})
+    void aClientThatKeepsTheOrderLeavesLittleInDoubtUnderABacklog(boolean reports) {
+        Random random = new Random(1);
+        ModelClient client = new ModelClient(false, reports);
+        for (int batch = 0; batch < 500; batch++) {
+            while (client.prefetch.size() < 50) {
+                client.arrive(List.of(1, 4, 9).get(random.nextInt(3)));
+            }
+            IntStream.range(0, 10).forEach(_ -> client.receive());
+            client.acknowledge(0);
+        }
+
+        assertTrue(
+                client.dispatched.all().size() < 200,
+                () -> client.dispatched.all().size() + " are left");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "never, true",
+        "blocking, true",
+        "nonBlocking, true",
+        "never, false",
+        "blocking, false",
+        "nonBlocking, false"
+    })
+    void onlyAcknowledgedMessagesAreSettledAndAllOfThemInTheEnd(
+            String redelivery, boolean reports) {
         for (long seed = 0; seed < 20_000; seed++) {
             Random random = new Random(seed * 7_919);
-            ModelClient client = new ModelClient(seed % 2 == 0);
+            ModelClient client = new ModelClient(seed % 2 == 0, reports);
             List<Integer> priorities = seed % 3 == 0 ? List.of(4) : List.of(1, 4, 9);
             for (int step = 0; step < 60; step++) {
                 switch (random.nextInt(redelivery.equals("never") ? 10 : 15)) {

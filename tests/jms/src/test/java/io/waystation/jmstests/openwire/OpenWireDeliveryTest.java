@@ -10,6 +10,7 @@ import io.waystation.system.drill.QueuePlugins;
 
 import jakarta.jms.Connection;
 import jakarta.jms.DeliveryMode;
+import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.MessageProducer;
@@ -186,6 +187,58 @@ class OpenWireDeliveryTest extends OpenWireFixture {
             next(consumer).acknowledge();
         }
         expectInQueue("D9", "B1");
+    }
+
+    /** Outside a transaction, the client does not say that D has failed. */
+    @ParameterizedTest
+    @CsvSource({"0, B1", "2, D9 B1"})
+    void aClientThatGivesUpDoesNotRejectWhatItHasSkipped(int mode, String left) throws Exception {
+        classicDiffers("rejects the range");
+        try (Connection own =
+                connect(
+                        "jms.messagePrioritySupported=true&jms.redeliveryPolicy.maximumRedeliveries=0")) {
+            Session worker = own.createSession(mode);
+            MessageConsumer consumer = worker.createConsumer(queue);
+            sendWithPriorities("A4", "B1", "C4");
+            awaitPrefetched(consumer, 3);
+            expect(consumer, "A4");
+            sendWithPriorities("D9");
+            awaitPrefetched(consumer, 3);
+            expect(consumer, "D9");
+            String id = next(consumer).getJMSMessageID();
+            if (worker.getTransacted()) {
+                worker.rollback();
+            } else {
+                worker.recover();
+            }
+            assertEquals("C4", text(deadLetter(id)));
+        }
+        expectInQueue(left.split(" ", -1));
+    }
+
+    @Test
+    void aClientThatDoesNotSortRejectsAllThatItHasReceived() throws Exception {
+        try (Connection own = connect("jms.redeliveryPolicy.maximumRedeliveries=0")) {
+            Session worker = own.createSession(Session.SESSION_TRANSACTED);
+            MessageConsumer consumer = worker.createConsumer(queue);
+            int prefetched = 0;
+            for (String text : List.of("A4", "B1", "C4", "D9")) {
+                sendWithPriorities(text);
+                awaitPrefetched(consumer, ++prefetched);
+            }
+            expect(consumer, "A4", "B1", "C4", "D9");
+            worker.rollback();
+        }
+        expectInQueue();
+    }
+
+    /** Sends texts whose second character is their priority. */
+    private void sendWithPriorities(String... texts) throws JMSException {
+        MessageProducer producer = session.createProducer(queue);
+        for (String text : texts) {
+            producer.setPriority(text.charAt(1) - '0');
+            producer.send(session.createTextMessage(text));
+        }
     }
 
     @ParameterizedTest

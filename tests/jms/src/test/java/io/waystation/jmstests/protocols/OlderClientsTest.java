@@ -119,7 +119,7 @@ class OlderClientsTest {
         session.unsubscribe("prices");
     }
 
-    private URLClassLoader loaderOf(String directory, String ownPackage) throws IOException {
+    static URLClassLoader loaderOf(String directory, String ownPackage) throws IOException {
         List<URL> jars = new ArrayList<>();
         try (Stream<Path> files = Files.list(Path.of("target/clients", directory))) {
             for (Path jar : files.toList()) {
@@ -127,7 +127,7 @@ class OlderClientsTest {
             }
         }
         ClassLoader withoutCurrentClient =
-                new ClassLoader(getClass().getClassLoader()) {
+                new ClassLoader(OlderClientsTest.class.getClassLoader()) {
                     @Override
                     protected Class<?> loadClass(String type, boolean resolve)
                             throws ClassNotFoundException {
