@@ -2,6 +2,7 @@ package io.waystation.jmstests.openwire;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.drill.cluster.TcpRelay;
 import io.waystation.jmstests.TestXid;
@@ -19,18 +20,24 @@ import jakarta.jms.XAConnection;
 import jakarta.jms.XASession;
 
 import org.apache.activemq.ActiveMQConnection;
+import org.apache.activemq.ActiveMQMessageProducer;
 import org.apache.activemq.ActiveMQSession;
 import org.apache.activemq.ActiveMQXAConnectionFactory;
+import org.apache.activemq.AsyncCallback;
 import org.apache.activemq.transport.failover.FailoverTransport;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.net.URI;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -86,6 +93,56 @@ class OpenWireReconnectTest extends OpenWireFixture {
         first.send(sender.createTextMessage("last"));
 
         expectInQueue("later", "refused", "last");
+    }
+
+    /** With 60 producers, each send has its own, as with Spring's {@code JmsTemplate}. */
+    @ParameterizedTest
+    @ValueSource(ints = {20, 60})
+    void theTrackedSendsOfManyProducersAreStoredOnce(int count) throws Exception {
+        Session sender =
+                connectTo("failover:(tcp://127.0.0.1:" + relay.port() + ")?trackMessages=true")
+                        .createSession(false, Session.AUTO_ACKNOWLEDGE);
+        List<MessageProducer> producers = new ArrayList<>();
+        for (int i = 0; i < 60; i++) {
+            if (i < count) {
+                producers.add(sender.createProducer(queue));
+            }
+            producers.get(i % count).send(sender.createTextMessage(Integer.toString(i)));
+        }
+
+        dropSockets();
+        producers.getFirst().send(sender.createTextMessage("60"));
+
+        expectInQueue(numbers(0, 61));
+    }
+
+    @Test
+    void sendsWithAnOpenCallbackAreStoredOnce() throws Exception {
+        Session sender = relayed.createSession(false, Session.AUTO_ACKNOWLEDGE);
+        ActiveMQMessageProducer producer = (ActiveMQMessageProducer) sender.createProducer(queue);
+        CountDownLatch open = new CountDownLatch(50);
+        AsyncCallback callback =
+                new AsyncCallback() {
+                    @Override
+                    public void onSuccess() {
+                        open.countDown();
+                    }
+
+                    @Override
+                    public void onException(JMSException failure) {
+                        problems.add(failure);
+                    }
+                };
+        relay.hold(TcpRelay.Direction.BACKWARD);
+        for (String text : numbers(0, 50)) {
+            producer.send(sender.createTextMessage(text), callback);
+        }
+        expectInQueue(numbers(0, 50));
+
+        dropSockets();
+
+        assertTrue(open.await(WAIT_MS, TimeUnit.MILLISECONDS), problems::toString);
+        expectInQueue();
     }
 
     @Test

@@ -109,10 +109,8 @@ final class RequestOutcomes {
         if (!isReplayed(connection, request)) {
             action.run();
             if (request.has(JmsField.TOKEN)) {
-                byte[] key = tokenKey(connection, request);
-                rows.put(
-                        key,
-                        StreamTokens.read(rows.get(key)).with(request.get(JmsField.TOKEN)).toRow());
+                StreamTokens.add(
+                        rows, connection.number, streamOf(request), request.get(JmsField.TOKEN));
             }
         }
     }
@@ -130,13 +128,11 @@ final class RequestOutcomes {
                             + JmsProtocol.NAME_CHARS_MAX
                             + " characters");
         }
-        return StreamTokens.read(rows.get(tokenKey(connection, request))).contains(token);
+        return StreamTokens.isKnown(rows, connection.number, streamOf(request), token);
     }
 
-    private static byte[] tokenKey(ClientConnection connection, JmsFields request) {
-        return Table.STREAM_TOKEN.key(
-                connection.number,
-                Math.floorMod(request.get(JmsField.STREAM), JmsProtocol.STREAMS_MAX));
+    private static long streamOf(JmsFields request) {
+        return Math.floorMod(request.get(JmsField.STREAM), JmsProtocol.STREAMS_MAX);
     }
 
     /** Starts the sequence numbers again, for a new holder of the connection. */

@@ -1,5 +1,7 @@
 package io.waystation.broker.jms.store;
 
+import io.waystation.wire.jms.JmsProtocol;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
@@ -13,6 +15,7 @@ import java.util.regex.Pattern;
  */
 public record StreamTokens(String last, List<Run> runs) {
     private static final int RUNS_MAX = 16;
+    private static final int OVERFLOW_ROWS = 256;
     private static final Pattern NUMBERED = Pattern.compile("(.{0,40}):([0-9]{1,18})");
 
     /** The tokens that consist of a prefix, a colon and a number in a closed range. */
@@ -26,11 +29,48 @@ public record StreamTokens(String last, List<Run> runs) {
             return new Run(parts.group(1), number, number);
         }
 
+        /** Returns this run as the overflow rows have it, which all streams share. */
+        Run displacedFrom(long stream) {
+            return new Run(stream + "/" + prefix, from, to);
+        }
+
+        byte[] overflowKey(long connection) {
+            return Table.STREAM_TOKEN.key(
+                    connection,
+                    JmsProtocol.STREAMS_MAX + Math.floorMod(prefix.hashCode(), OVERFLOW_ROWS));
+        }
+
         /** Returns whether the gap to another run is at most a distance. */
         boolean isWithin(long distance, Run other) {
             return prefix.equals(other.prefix)
                     && from - distance <= other.to
                     && other.from <= to + distance;
+        }
+    }
+
+    /** Returns whether a stream is known to have had a token. */
+    public static boolean isKnown(Rows rows, long connection, long stream, String token) {
+        Run asked = Run.of(token);
+        Run displaced = asked == null ? null : asked.displacedFrom(stream);
+        return read(rows.get(Table.STREAM_TOKEN.key(connection, stream))).contains(token)
+                || (displaced != null
+                        && read(rows.get(displaced.overflowKey(connection))).has(displaced));
+    }
+
+    /**
+     * Stores a stream's token. A run that it displaces moves to one of several further rows, so
+     * that a stream can have many prefixes although each send writes little.
+     */
+    public static void add(Rows rows, long connection, long stream, String token) {
+        byte[] key = Table.STREAM_TOKEN.key(connection, stream);
+        StreamTokens before = read(rows.get(key));
+        StreamTokens after = before.with(token);
+        rows.put(key, after.toRow());
+        Run oldest = before.runs.size() < RUNS_MAX ? null : before.runs.getFirst();
+        if (oldest != null && !after.has(oldest)) {
+            Run displaced = oldest.displacedFrom(stream);
+            byte[] overflow = displaced.overflowKey(connection);
+            rows.put(overflow, read(rows.get(overflow)).with("", displaced).toRow());
         }
     }
 
@@ -49,18 +89,23 @@ public record StreamTokens(String last, List<Run> runs) {
 
     public boolean contains(String token) {
         Run asked = Run.of(token);
-        return (!last.isEmpty() && last.equals(token))
-                || (asked != null && runs.stream().anyMatch(run -> run.isWithin(0, asked)));
+        return (!last.isEmpty() && last.equals(token)) || (asked != null && has(asked));
+    }
+
+    private boolean has(Run asked) {
+        return runs.stream().anyMatch(run -> run.isWithin(0, asked));
     }
 
     /**
      * Adds a token, and forgets the run that has been extended least recently if there is no room.
      */
     public StreamTokens with(String token) {
-        Run joined = Run.of(token);
-        if (joined == null) {
-            return new StreamTokens(token, runs);
-        }
+        Run run = Run.of(token);
+        return run == null ? new StreamTokens(token, runs) : with(token, run);
+    }
+
+    private StreamTokens with(String token, Run added) {
+        Run joined = added;
         List<Run> next = new ArrayList<>();
         for (Run run : runs) {
             if (run.isWithin(1, joined)) {

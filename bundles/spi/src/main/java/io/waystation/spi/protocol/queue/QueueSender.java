@@ -22,8 +22,8 @@ public interface QueueSender {
      * @param token identifies a send that the client may repeat after a takeover; up to 255
      *     characters, or null. If the last send of this sender's number that had a token had the
      *     same, this one succeeds and stores nothing. So does an earlier token that ends with a
-     *     colon and a number, such as {@code 7:42}, while it is in one of the latest 16 runs of
-     *     consecutive numbers
+     *     colon and a number, such as {@code 7:42}, while the connection remembers its run of
+     *     consecutive numbers, of which it keeps about 4,000
      */
     CompletionStage<Void> send(List<QueueMessage> messages, @Nullable String token);
 
