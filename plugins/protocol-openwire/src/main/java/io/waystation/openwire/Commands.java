@@ -235,9 +235,11 @@ final class Commands {
         } else if (address.isTemporary()) {
             return client.queues().deleteTemporary(address);
         }
-        throw new QueueException(
-                Reason.UNSUPPORTED,
-                "destroyDestination is not supported; delete the destination in the console");
+        if (info.getDestination().isComposite() || info.getDestination().isPattern()) {
+            throw new QueueException(
+                    Reason.DESTINATION_INVALID, "destroyDestination needs a single destination");
+        }
+        return client.queues().destroy(address);
     }
 
     private CompletionStage<Void> remove(RemoveInfo info) {

@@ -70,7 +70,8 @@ final class AdminRequests {
     void execute(Caller caller, JmsFields request, Reply reply) {
         caller.requireAdministrator();
         switch (command(request.get(JmsField.NAME))) {
-            case BROWSE -> new Browser(store).page(destination(request).queue(), request, reply);
+            case BROWSE ->
+                    new Browser(store, false).page(destination(request).queue(), request, reply);
             case PURGE -> clients.purge(request, reply);
             case PREVIEW_PURGE -> new BulkTransfer(store, request, reply).count();
             case MOVE ->
@@ -94,7 +95,7 @@ final class AdminRequests {
                             Destination::id,
                             this::describeDestination);
             case PUT_DESTINATION -> done(() -> put(request));
-            case DELETE_DESTINATION -> done(() -> delete(destination(request)));
+            case DELETE_DESTINATION -> done(() -> delete(request));
             case LIST_DELETED -> listDeleted(cursor);
             case UNDELETE -> done(() -> deleted.undelete(number(request, "id", 0, Long.MAX_VALUE)));
             case LIST_POLICIES -> policies.list();
@@ -190,8 +191,21 @@ final class AdminRequests {
                 : List.of();
     }
 
-    private void delete(Destination destination) {
+    private void delete(JmsFields request) {
+        boolean ifUnused = argument(request, JmsCommand.IF_UNUSED, false).equals(true);
+        if (ifUnused && catalog.find(request.get(JmsField.DESTINATION)) == null) {
+            return;
+        }
+        Destination destination = destination(request);
         destination.requireIdle();
+        if (ifUnused
+                && catalog.sources().recipients(destination).stream()
+                        .anyMatch(AdminRequests::isListed)) {
+            throw JmsError.ILLEGAL_STATE.exception(
+                    "The "
+                            + destination.address()
+                            + " has subscriptions; close or unsubscribe them first");
+        }
         String link = bridges.topicOf(destination);
         bridges.link(destination, "");
         deleted.delete(destination, link);
@@ -234,6 +248,7 @@ final class AdminRequests {
     private static boolean isListed(Subscription subscription) {
         return !subscription.destination().address().isQueue()
                 && !subscription.spec().isBridge()
+                && !subscription.spec().isSchedule()
                 && !subscription.isDeleted();
     }
 

@@ -114,7 +114,7 @@ final class JmsMaster {
                         cluster + "/" + setup.group(),
                         wakeUp);
 
-        sweeper = new QueueSweeper(store);
+        sweeper = new QueueSweeper(store, clients.router());
         storage = ports.storage();
         backfill = new IndexBackfill(store, reads, ports.log());
         bridges = new Bridges(store, ports, clients::publishImported, isInOtherGroup);

@@ -146,6 +146,11 @@ final class Envelopes {
         if (delayMs > 0) {
             envelope.with(
                     JmsField.DELIVERY_TIME, Math.max(message.deliveryTimeMs(), nowMs + delayMs));
+            // Artemis's properties, like a delivery delay, choose the subscriptions at once.
+            if (message.properties().containsKey(VendorSchedule.DELAY)
+                    && !envelope.get(JmsField.DESTINATION).isQueue()) {
+                envelope.with(JmsField.ROUTE_WHEN_DUE, true);
+            }
         }
     }
 

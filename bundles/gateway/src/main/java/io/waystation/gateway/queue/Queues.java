@@ -14,6 +14,7 @@ import io.waystation.spi.protocol.queue.QueueListener;
 import io.waystation.spi.protocol.queue.QueueLogin;
 import io.waystation.spi.protocol.queue.QueueSender;
 import io.waystation.spi.protocol.queue.QueueTransaction;
+import io.waystation.wire.jms.JmsCommand;
 import io.waystation.wire.jms.JmsField;
 import io.waystation.wire.jms.JmsFields;
 import io.waystation.wire.jms.JmsOperation;
@@ -137,6 +138,17 @@ public final class Queues implements QueueConnection {
     @Override
     public CompletionStage<Void> deleteTemporary(QueueAddress address) {
         return calls.request("delete", JmsOperation.DELETE_DESTINATION, () -> naming(address));
+    }
+
+    @Override
+    public CompletionStage<Void> destroy(QueueAddress address) {
+        return calls.request(
+                "delete",
+                JmsOperation.MANAGE,
+                () ->
+                        naming(address)
+                                .with(JmsField.NAME, JmsCommand.DELETE_DESTINATION.name())
+                                .with(JmsField.PROPERTIES, Map.of(JmsCommand.IF_UNUSED, true)));
     }
 
     @Override

@@ -19,6 +19,7 @@ public enum JmsCommand {
     PUT_DESTINATION,
     /**
      * Deletes the destination in the request field {@code DESTINATION}. It must have no consumers.
+     * The optional argument is {@link #IF_UNUSED}.
      */
     DELETE_DESTINATION,
     /**
@@ -131,5 +132,11 @@ public enum JmsCommand {
     UNDELETE,
 
     /** Counts what {@link #PURGE} would delete, with the same fields, and changes nothing. */
-    PREVIEW_PURGE
+    PREVIEW_PURGE;
+
+    /**
+     * The flag with which {@link #DELETE_DESTINATION} ignores a destination that does not exist,
+     * and refuses a topic that has a subscription.
+     */
+    public static final String IF_UNUSED = "ifUnused";
 }

@@ -283,6 +283,17 @@ public final class JmsField<T> {
     /** In an envelope, what its other fields cannot express of the message as it was sent. */
     public static final JmsField<byte[]> ORIGINAL = define(18, "ORIGINAL", FieldType.BYTES);
 
+    /**
+     * True in the envelope of a delayed message for a topic, if it goes to the subscriptions that
+     * exist when it is due. The broker then adds {@link #SENDER} and {@link #CLIENT_ID}, for {@link
+     * #NO_LOCAL}. Feature level 7.
+     */
+    public static final JmsField<Boolean> ROUTE_WHEN_DUE =
+            define(19, "ROUTE_WHEN_DUE", FieldType.FLAG);
+
+    /** In an envelope, the number of the connection that has sent it. */
+    public static final JmsField<Long> SENDER = define(20, "SENDER", FieldType.LONG);
+
     final int tag;
     final FieldType<T> type;
     private final String name;

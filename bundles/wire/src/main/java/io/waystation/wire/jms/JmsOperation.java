@@ -174,7 +174,8 @@ public enum JmsOperation {
      * Reads a page of a queue. The request fields are {@code DESTINATION} and optionally {@code
      * SELECTOR}, {@code CURSOR} and {@code COUNT}. The response has {@code ITEMS}, each with {@code
      * MESSAGE}, {@code DELIVERY_COUNT} and {@code CURSOR}. Unless the end was reached, it also has
-     * the {@code CURSOR} of the next page. A page may be empty before the end.
+     * the {@code CURSOR} of the next page. A page may be empty before the end. A gateway also gets
+     * the messages that connections hold.
      */
     BROWSE(21018, false),
 

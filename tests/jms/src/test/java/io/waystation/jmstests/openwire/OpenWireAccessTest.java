@@ -2,7 +2,9 @@ package io.waystation.jmstests.openwire;
 
 import static io.waystation.system.server.NodeKind.WARM;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.apiclient.ApiClient;
 import io.waystation.system.drill.QueuePlugins;
@@ -17,6 +19,8 @@ import jakarta.jms.Session;
 
 import org.apache.activemq.ActiveMQConnection;
 import org.apache.activemq.ActiveMQConnectionFactory;
+import org.apache.activemq.command.ActiveMQQueue;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
@@ -82,6 +86,7 @@ class OpenWireAccessTest {
                 replyOnOtherConnections(factory, orders);
                 OpenWireFixture.expect(
                         session.createConsumer(order.getJMSReplyTo()), "pooled", "new");
+                destroyAndUndelete(factory, api, session, orders);
                 api.delete("/client-users/shop-user");
                 plugins.cluster()
                         .await(
@@ -90,6 +95,37 @@ class OpenWireAccessTest {
                 connection.close();
             }
         }
+    }
+
+    private static void destroyAndUndelete(
+            ActiveMQConnectionFactory factory, ApiClient api, Session shop, Queue orders)
+            throws Exception {
+        api.post(
+                "/client-users",
+                Map.of("accessKey", "boss-user", "secretKey", SECRET, "administrator", true));
+        shop.createProducer(orders).send(shop.createTextMessage("kept"));
+        try (Connection denied = factory.createConnection("shop-user", SECRET);
+                Connection boss = factory.createConnection("boss-user", SECRET)) {
+            ActiveMQQueue doomed = (ActiveMQQueue) orders;
+            assertThrows(
+                    JMSSecurityException.class,
+                    () -> ((ActiveMQConnection) denied).destroyDestination(doomed));
+            ((ActiveMQConnection) boss).destroyDestination(doomed);
+        }
+        assertFalse(shop.createBrowser(orders).getEnumeration().hasMoreElements());
+        Awaitility.await()
+                .untilAsserted(() -> {
+                    String audit = api.get("/audit?words=JMS_DELETE_DESTINATION").toString();
+                    assertTrue(
+                            audit.contains("boss-user")
+                                    && audit.contains("shop-user")
+                                    && audit.contains("queue ORDERS"),
+                            audit);
+                });
+
+        api.post("/deleted/JMS_QUEUE/undelete", Map.of("name", "ORDERS"));
+
+        OpenWireFixture.expect(shop.createConsumer(orders), "kept");
     }
 
     /** Spring's {@code JmsTemplate} sends on another connection than its listener receives. */

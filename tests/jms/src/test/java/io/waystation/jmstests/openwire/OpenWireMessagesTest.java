@@ -277,7 +277,9 @@ class OpenWireMessagesTest extends OpenWireFixture {
         assertRefused("wildcard", () -> session.createProducer(session.createTopic(name + ".>")));
         assertRefused(
                 "destroyDestination",
-                () -> ((ActiveMQConnection) connection).destroyDestination((ActiveMQQueue) queue));
+                () ->
+                        ((ActiveMQConnection) connection)
+                                .destroyDestination(new ActiveMQQueue(name + ".>")));
         MessageProducer producer = session.createProducer(queue);
         assertRefused(
                 "Blob",

@@ -31,6 +31,7 @@ import io.waystation.wire.jms.DeadLetterProperties;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsCommand;
 import io.waystation.wire.jms.JmsError;
+import io.waystation.wire.jms.JmsField;
 import io.waystation.wire.jms.JmsFields;
 import io.waystation.wire.jms.JmsOperation;
 import io.waystation.wire.jms.JmsOutcome;
@@ -43,6 +44,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -115,6 +117,59 @@ final class JmsGatewayTest {
         node.crash();
         gateway.call(JmsOperation.ACKNOWLEDGE, fields(DELIVERY_IDS, ids(held.subList(0, 1))));
         assertEquals(2L, operator.attribute(QUEUE, "depth"));
+    }
+
+    @Test
+    void aBrowserShowsDeliveriesInTheirPlaceUnlessABranchHasThem() {
+        ModelClient gateway = holder(1);
+        operator.call(JmsOperation.SEND, Requests.numbered(QUEUE, 0, 2_600));
+        List<JmsFields> held = gateway.receive(gateway.open(QUEUE), 2_500);
+        gateway.call(
+                JmsOperation.SETTLE,
+                fields(DELIVERY_IDS, ids(held.subList(1_500, 1_600)))
+                        .with(NAME, JmsOutcome.RELEASED.name()));
+        byte[] xid = ByteBuffer.allocate(6).putInt(1).put((byte) 1).array();
+        gateway.call(JmsOperation.XA_START, fields(XID, xid));
+        gateway.call(
+                JmsOperation.XA_END,
+                fields(XID, xid).with(DELIVERY_IDS, ids(held.subList(0, 1_100))));
+        gateway.call(JmsOperation.XA_PREPARE, fields(XID, xid));
+
+        assertEquals(Requests.numbers(1_100, 2_600), browse(gateway, ""));
+        node.crash();
+        assertEquals(Requests.numbers(1_100, 2_600), browse(gateway, "JMSPriority = 4"));
+        assertEquals(List.of(), browse(gateway, "JMSPriority = 5"));
+        assertEquals(200, browse(operator, "").size());
+        gateway.call(JmsOperation.XA_ROLLBACK, fields(XID, xid));
+        assertEquals(Requests.numbers(0, 2_600), browse(gateway, ""));
+    }
+
+    private static List<String> browse(ModelClient client, String selector) {
+        List<String> bodies = new ArrayList<>();
+        JmsFields request = fields(DESTINATION, QUEUE).with(JmsField.SELECTOR, selector);
+        do {
+            JmsFields page = client.call(JmsOperation.BROWSE, request);
+            bodies.addAll(bodies(page.get(ITEMS)));
+            request.with(JmsField.CURSOR, page.find(JmsField.CURSOR));
+        } while (request.has(JmsField.CURSOR));
+        return bodies;
+    }
+
+    @Test
+    void displacedTokensStayWithTheirStream() {
+        ModelClient gateway = holder(1);
+        for (long stream : List.of(1L, 1L, 2L)) {
+            for (int producer = 0; producer < 100; producer++) {
+                gateway.call(
+                        JmsOperation.SEND,
+                        messages(message(QUEUE, "a"))
+                                .with(STREAM, stream)
+                                .with(TOKEN, producer + ":1"));
+            }
+            node.crash();
+        }
+
+        assertEquals(200L, operator.attribute(QUEUE, "depth"));
     }
 
     @Test

@@ -9,7 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Set;
+import java.util.TreeMap;
 
 /** Reads the messages of a JMS queue without consuming them. */
 public final class Browser {
@@ -17,8 +19,15 @@ public final class Browser {
     private static final int DEFAULT_PAGE_SIZE = 100;
 
     private final QueueStore store;
+    private final boolean showsDelivered;
 
-    public Browser(QueueStore store) {
+    /**
+     * Creates a browser of the available messages.
+     *
+     * @param showsDelivered whether it also shows those that consumers have not acknowledged
+     */
+    public Browser(QueueStore store, boolean showsDelivered) {
+        this.showsDelivered = showsDelivered;
         this.store = store;
     }
 
@@ -35,15 +44,28 @@ public final class Browser {
                         size + 1);
         store.cursors()
                 .scans()
-                .run(queue, scan, result -> reply.with(() -> describe(result, size)));
+                .run(queue, scan, result -> reply.with(() -> describe(queue, scan, result, size)));
     }
 
-    private JmsFields describe(Scan.Result result, int size) {
+    private JmsFields describe(Subscription queue, Scan scan, Scan.Result result, int size) {
+        NavigableMap<Long, QueuedMessage> delivered = new TreeMap<>();
+        Long next = result.next() == null ? null : result.next().order();
+        if (showsDelivered) {
+            queue.held.tailMap(scan.from().order()).values().stream()
+                    .limit(SLICE_ROWS)
+                    .forEach(message -> delivered.put(message.order(), message));
+        }
+        if (delivered.size() == SLICE_ROWS && (next == null || delivered.lastKey() < next)) {
+            next = delivered.lastKey();
+        }
+        NavigableMap<Long, QueuedMessage> candidates = new TreeMap<>(delivered);
+        candidates.keySet().removeIf(queue.inBranches::contains);
+        result.matches().forEach(match -> candidates.put(match.message().order(), match.message()));
         List<JmsFields> items = new ArrayList<>();
         JmsFields response = new JmsFields().with(JmsField.ITEMS, items);
         WorkBudget budget = new WorkBudget();
-        for (Scan.Match match : result.matches()) {
-            QueuedMessage message = match.message();
+        for (QueuedMessage message :
+                (next == null ? candidates : candidates.headMap(next)).values()) {
             if (items.size() >= size || budget.isSpent()) {
                 return response.with(JmsField.CURSOR, message.order());
             }
@@ -51,8 +73,12 @@ public final class Browser {
                     message.isExpired(store.clock().wallMs())
                             ? null
                             : store.payloads().read(message.payload());
-            if (envelope != null) {
-                budget.spend(envelope.length);
+            if (envelope == null) {
+                continue;
+            }
+            budget.spend(envelope.length);
+            if (!delivered.containsKey(message.order())
+                    || selects(scan, message, envelope, budget)) {
                 items.add(
                         new JmsFields()
                                 .with(JmsField.MESSAGE, message.annotate(envelope))
@@ -60,15 +86,22 @@ public final class Browser {
                                 .with(JmsField.CURSOR, message.order()));
             }
         }
-        return response.with(JmsField.CURSOR, result.next() == null ? null : result.next().order());
+        return response.with(JmsField.CURSOR, next);
+    }
+
+    private static boolean selects(
+            Scan scan, QueuedMessage message, byte[] envelope, WorkBudget budget) {
+        budget.spend(scan.selector().text().length());
+        return scan.selector().matches(message.envelope(envelope), message.deliveryCount());
     }
 
     /**
-     * Returns the available message with the given sort key ({@code cursor}), or null if that
-     * message has left the queue.
+     * Returns the browsed message with the given sort key ({@code cursor}), or null if that message
+     * has left the queue.
      */
     public @Nullable QueuedMessage at(Subscription queue, long cursor) {
-        return store.available().find(queue, cursor);
+        QueuedMessage delivered = showsDelivered ? queue.held.get(cursor) : null;
+        return delivered == null ? store.available().find(queue, cursor) : delivered;
     }
 
     /** Answers a {@code READ_CHUNK} request. A body inside its envelope is the only chunk. */

@@ -90,6 +90,10 @@ public final class DestinationSweeper {
         if (!destination.address().isQueue()) {
             subscribers.forEach(this::expireIfDue);
         }
+        destination.subscriptions.stream()
+                .filter(each -> each.spec().isSchedule() && each.usedBytes() == 0)
+                .findFirst()
+                .ifPresent(catalog::unsubscribe);
         idle.deleteIfDue(destination);
     }
 

@@ -44,8 +44,11 @@ final class OldestMessage {
     }
 
     private void visit(Subscription subscription) {
-        if (!subscription.held.isEmpty()) {
-            offer(subscription.held.firstEntry().getValue());
+        for (int priority = 0; priority <= QueuedMessage.PRIORITY_MAX; priority++) {
+            var head = subscription.held.ceilingEntry(QueuedMessage.orderOf(priority));
+            if (head != null) {
+                offer(head.getValue());
+            }
         }
         List<QueuedMessage> heads = headsOf(store.available(), subscription, 1);
         heads.forEach(this::offer);

@@ -5,6 +5,7 @@ import io.waystation.broker.jms.store.Payloads;
 import io.waystation.broker.jms.store.Row;
 import io.waystation.broker.jms.store.Rows;
 import io.waystation.broker.jms.store.Table;
+import io.waystation.wire.jms.JmsFields;
 
 import java.util.List;
 
@@ -31,6 +32,10 @@ public final class QueueSweeper {
                     Table.AVAILABLE,
                     Table.RUN);
 
+    /** How long a damaged message waits, in case another replica can read it. */
+    private static final long DAMAGED_PAUSE_MS = 60_000;
+
+    private final Router router;
     private final Rows rows;
     private final Payloads payloads;
     private final Catalog catalog;
@@ -38,7 +43,14 @@ public final class QueueSweeper {
     private final Packs packs;
     private final AvailableMessages available;
 
-    public QueueSweeper(QueueStore store) {
+    /** Gives a topic's subscriptions their copies of a message that has become due. */
+    public interface Router {
+        /** Returns the number of copies, each with its own reference to the payload. */
+        int route(Destination topic, QueuedMessage message, JmsFields envelope);
+    }
+
+    public QueueSweeper(QueueStore store, Router router) {
+        this.router = router;
         rows = store.rows();
         packs = store.packs();
         payloads = store.payloads();
@@ -94,16 +106,39 @@ public final class QueueSweeper {
             return;
         }
         List<Row> slice = rows.first(Table.SCHEDULED.key(subscription.id()), SLICE_ROWS);
+        subscription.nextDueMs = Long.MAX_VALUE;
         for (Row row : slice) {
-            if (row.keyPart(1) > nowMs) {
-                subscription.nextDueMs = row.keyPart(1);
+            if (row.keyPart(1) > nowMs || budget.isSpent()) {
+                subscription.nextDueMs = Math.min(subscription.nextDueMs, row.keyPart(1));
                 return;
             }
             queues.takeScheduled(subscription, row.key());
-            queues.makeAvailable(subscription, QueuedMessage.read(row));
+            if (subscription.spec().isSchedule()) {
+                route(subscription, QueuedMessage.read(row), nowMs, budget);
+            } else {
+                queues.makeAvailable(subscription, QueuedMessage.read(row));
+            }
             budget.spend(0);
         }
-        subscription.nextDueMs = slice.size() == SLICE_ROWS ? nowMs : Long.MAX_VALUE;
+        if (slice.size() == SLICE_ROWS) {
+            subscription.nextDueMs = nowMs;
+        }
+    }
+
+    private void route(
+            Subscription schedule, QueuedMessage message, long nowMs, WorkBudget budget) {
+        byte[] envelope = payloads.readShared(message.payload());
+        if (envelope == null) {
+            queues.schedule(schedule, message, nowMs + DAMAGED_PAUSE_MS);
+            return;
+        }
+        budget.spend(envelope.length);
+        budget.spendOnMessages(
+                router.route(schedule.destination(), message, JmsFields.decode(envelope)));
+        // The topic's figures now count the copies instead.
+        schedule.counters.enqueued--;
+        queues.remove(schedule, message);
+        rows.checkpoint();
     }
 
     private void removeExpired(Subscription subscription, long nowMs, WorkBudget budget) {

@@ -76,7 +76,7 @@ public final class Queues {
     public void enqueue(Subscription subscription, QueuedMessage message, long dueMs) {
         count(subscription, message);
         QueuedMessage arrived = message.arrivedAs(rows.nextId());
-        if (dueMs > clock.wallMs()) {
+        if (dueMs > clock.wallMs() || subscription.spec().isSchedule()) {
             schedule(subscription, arrived, dueMs);
         } else {
             available.append(subscription, arrived);
@@ -407,7 +407,7 @@ public final class Queues {
         enqueue(target, message.moved(source.id(), cause), 0);
     }
 
-    private void schedule(Subscription subscription, QueuedMessage message, long dueMs) {
+    void schedule(Subscription subscription, QueuedMessage message, long dueMs) {
         rows.insert(
                 Table.SCHEDULED.key(subscription.id(), dueMs, message.order()),
                 message.writeTo(new RowWriter()));

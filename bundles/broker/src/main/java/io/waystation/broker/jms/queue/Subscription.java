@@ -8,6 +8,7 @@ import io.waystation.wire.jms.DestinationPattern;
 import io.waystation.wire.jms.JmsSetting;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -59,8 +60,11 @@ public final class Subscription {
     /** The value of the {@code OFFLINE} row, or 0 if there is none. */
     long offlineSinceMs;
 
-    /** The messages that connections and XA branches hold, by arrival. */
+    /** The messages that connections and XA branches hold, by sort key. */
     final NavigableMap<Long, QueuedMessage> held = new TreeMap<>();
+
+    /** The sort keys of the messages that XA branches hold. */
+    final Set<Long> inBranches = HashSet.newHashSet(0);
 
     private long admittedRank = ANY_RANK;
     private long reservedMessages;
@@ -140,13 +144,21 @@ public final class Subscription {
         return counters.depth - counters.scheduled - held.size();
     }
 
-    /** Records that a connection or an XA branch holds a message. */
-    public void addDelivering(QueuedMessage message) {
-        held.put(message.arrival(), message);
+    /** Records that a connection or an XA branch holds a message, also instead of the other. */
+    public void addDelivering(QueuedMessage message, boolean isInBranch) {
+        held.put(message.order(), message);
+        if (isInBranch) {
+            inBranches.add(message.order());
+        } else if (!inBranches.isEmpty()) {
+            inBranches.remove(message.order());
+        }
     }
 
     public void removeDelivering(QueuedMessage message) {
-        held.remove(message.arrival());
+        held.remove(message.order());
+        if (!inBranches.isEmpty()) {
+            inBranches.remove(message.order());
+        }
     }
 
     /**
@@ -226,7 +238,9 @@ public final class Subscription {
 
     /** Returns whether an application receives a topic's messages through this subscription. */
     boolean isSubscriber() {
-        return !spec.isBridge() && (!destination.address().isQueue() || !sources.isEmpty());
+        return !spec.isBridge()
+                && !spec.isSchedule()
+                && (!destination.address().isQueue() || !sources.isEmpty());
     }
 
     boolean isNearlyFull() {

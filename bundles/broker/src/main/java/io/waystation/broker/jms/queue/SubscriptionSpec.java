@@ -19,6 +19,15 @@ public record SubscriptionSpec(
             new SubscriptionSpec(
                     new Key(true, "", ""), true, false, Selector.ALL, Destination.NO_OWNER);
 
+    /** The internal subscription in which a topic keeps the messages that it routes when due. */
+    public static final SubscriptionSpec SCHEDULE =
+            new SubscriptionSpec(
+                    new Key(true, "\0schedule", ""),
+                    false,
+                    false,
+                    Selector.ALL,
+                    Destination.NO_OWNER);
+
     /**
      * Identifies a named subscription. Durable and non-durable subscriptions have separate
      * namespaces.
@@ -51,6 +60,10 @@ public record SubscriptionSpec(
 
     public boolean isBridge() {
         return key.clientId.equals(BRIDGE_CLIENT_ID);
+    }
+
+    public boolean isSchedule() {
+        return key.clientId.equals(SCHEDULE.key.clientId);
     }
 
     static SubscriptionSpec read(Row row) {

@@ -6,7 +6,6 @@ import io.waystation.broker.jms.store.Rows;
 import io.waystation.broker.jms.store.Table;
 import io.waystation.spi.alarm.ReplicaAlarms;
 import io.waystation.wire.jms.DestinationPattern;
-import io.waystation.wire.jms.JmsAddress;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -68,13 +67,15 @@ public final class TopicSources {
 
     /** Returns the subscriptions to which a message for a destination is offered. */
     public List<Subscription> recipients(Destination destination) {
-        if (destination.address().kind() != JmsAddress.Kind.TOPIC) {
+        if (destination.address().isQueue()) {
             return destination.subscriptions();
         }
-        List<Subscription> recipients =
-                new ArrayList<>(index.matching(destination.address().name()));
+        List<Subscription> recipients = new ArrayList<>();
+        if (!destination.address().isTemporary()) {
+            recipients.addAll(index.matching(destination.address().name()));
+        }
         for (Subscription subscription : destination.subscriptions) {
-            if (subscription.sources.isEmpty()) {
+            if (subscription.sources.isEmpty() && !subscription.spec().isSchedule()) {
                 recipients.add(subscription);
             }
         }

@@ -7,6 +7,7 @@ import io.waystation.broker.jms.queue.Destination;
 import io.waystation.broker.jms.queue.DestinationStorage;
 import io.waystation.broker.jms.queue.Limit;
 import io.waystation.broker.jms.queue.QueueStore;
+import io.waystation.broker.jms.queue.QueueSweeper;
 import io.waystation.broker.jms.queue.Reply;
 import io.waystation.broker.jms.queue.Subscription;
 import io.waystation.broker.jms.queue.UserQuota;
@@ -39,7 +40,6 @@ import java.util.function.Consumer;
 public final class ClientRequests {
     private final QueueStore store;
     private final String resourceManager;
-    private final Browser browser;
     private final Deliveries deliveries;
     private final Dispatcher dispatcher;
     private final Consumers consumers;
@@ -68,7 +68,6 @@ public final class ClientRequests {
             Runnable wakeUp) {
         this.store = store;
         this.resourceManager = resourceManager;
-        browser = new Browser(store);
         deliveries = new Deliveries(store);
         temporaries = new TemporaryDestinations(store);
         dispatcher = new Dispatcher(store, deliveries, temporaries, wakeUp);
@@ -119,6 +118,10 @@ public final class ClientRequests {
                 isPartial || !request.has(JmsField.CONTINUATION)
                         ? keys.purge(destination, isPartial)
                         : _ -> {});
+    }
+
+    public QueueSweeper.Router router() {
+        return publisher::routeDue;
     }
 
     public XaBranches branches() {
@@ -204,7 +207,8 @@ public final class ClientRequests {
                             request.caller(),
                             fields,
                             () -> response.accept(new JmsFields()));
-            case BROWSE -> browser.page(browsedQueue(connection, request), fields, reply);
+            case BROWSE ->
+                    browserOf(connection).page(browsedQueue(connection, request), fields, reply);
             case READ_CHUNK -> response.accept(readChunk(connection, request));
             case DESCRIBE_SUBSCRIPTION ->
                     response.accept(consumers.describe(connection, request.caller(), fields));
@@ -350,7 +354,13 @@ public final class ClientRequests {
                 connection, request.caller(), request.fields().get(JmsField.DESTINATION));
     }
 
+    /** The clients of gateways expect what ActiveMQ shows. */
+    private Browser browserOf(ClientConnection connection) {
+        return new Browser(store, connection.holder != 0);
+    }
+
     private JmsFields readChunk(ClientConnection connection, JmsRequest request) {
+        Browser browser = browserOf(connection);
         JmsFields fields = request.fields();
         int index = fields.get(JmsField.INDEX);
         if (!fields.has(JmsField.DELIVERY_ID)) {

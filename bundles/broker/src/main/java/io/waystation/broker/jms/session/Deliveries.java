@@ -126,6 +126,7 @@ final class Deliveries {
     void moveTo(Delivery delivery, Work branch) {
         rows.replace(delivery, delivery, branch.id);
         branch.acknowledgements.add(delivery);
+        noteHolder(delivery, true);
     }
 
     Delivery acquire(QueueConsumer consumer, QueuedMessage message) {
@@ -161,9 +162,13 @@ final class Deliveries {
             groups.abandoned(delivery, connection);
         }
         total++;
+        noteHolder(delivery, connection == null);
+    }
+
+    private void noteHolder(Delivery delivery, boolean isBranch) {
         Subscription subscription = store.catalog().subscription(delivery.subscription());
         if (subscription != null) {
-            subscription.addDelivering(delivery.message());
+            subscription.addDelivering(delivery.message(), isBranch);
         }
     }
 
@@ -293,6 +298,7 @@ final class Deliveries {
                 detachedFrom.remove(delivery.id());
                 consumer.detached.remove(delivery.id());
                 rows.replace(delivery, delivery, consumer.connection.number);
+                noteHolder(delivery, false);
                 returned.computeIfAbsent(consumer, _ -> new ArrayList<>()).add(delivery);
             } else {
                 boolean isExcused =

@@ -43,9 +43,18 @@ final class Publisher {
     private final VendorProperties vendor;
     private final ExpiredArrivals expired;
 
-    /** A validated message and the subscriptions that accept it. */
+    /**
+     * A validated message and the subscriptions that accept it.
+     *
+     * @param expected the present subscribers, if the only target is the topic's schedule. They
+     *     must have room too, or scheduled messages would void their limits
+     */
     private record Plan(
-            JmsFields envelope, int bytes, Destination destination, List<Subscription> targets) {
+            JmsFields envelope,
+            int bytes,
+            Destination destination,
+            List<Subscription> targets,
+            List<Subscription> expected) {
         /** Returns whether the message is for a topic whose own subscriptions do not count it. */
         boolean passesThrough() {
             if (destination.address().kind() != JmsAddress.Kind.TOPIC) {
@@ -143,6 +152,10 @@ final class Publisher {
             JmsFields envelope = JmsFields.decode(messages.get(i));
             if (caller.rights() != null) {
                 messages.set(i, withUser(envelope, caller.user()).encode());
+            }
+            if (envelope.is(JmsField.ROUTE_WHEN_DUE)) {
+                envelope.with(JmsField.SENDER, sender.origin.number);
+                messages.set(i, envelope.with(JmsField.CLIENT_ID, sender.origin.clientId).encode());
             }
             byte[] encoded = messages.get(i);
             validate(envelope, encoded);
@@ -283,22 +296,57 @@ final class Publisher {
     private Plan plan(JmsFields envelope, int bytes, long connection, String clientId) {
         JmsAddress address = envelope.get(JmsField.DESTINATION);
         JmsAddress queue = ReplyAliases.queueOf(address);
-
-        List<Subscription> targets = new ArrayList<>(1);
         Destination destination =
                 queue == null ? store.catalog().use(address) : store.catalog().get(queue);
+        List<Subscription> targets = targetsOf(destination, envelope, connection, clientId);
+        boolean waits =
+                envelope.is(JmsField.ROUTE_WHEN_DUE)
+                        && !destination.address().isQueue()
+                        && store.catalog().gate().isOpenForLevel7();
+        return waits
+                ? new Plan(envelope, bytes, destination, List.of(scheduleOf(destination)), targets)
+                : new Plan(envelope, bytes, destination, targets, List.of());
+    }
+
+    private Subscription scheduleOf(Destination topic) {
+        return topic.subscriptions().stream()
+                .filter(each -> each.spec().isSchedule())
+                .findFirst()
+                .orElseGet(() -> store.catalog().subscribe(topic, SubscriptionSpec.SCHEDULE));
+    }
+
+    /** Routes a message from a topic's schedule. Its send is confirmed, so no limit refuses it. */
+    int routeDue(Destination topic, QueuedMessage message, JmsFields envelope) {
+        List<Subscription> targets =
+                targetsOf(
+                        topic,
+                        envelope,
+                        envelope.get(JmsField.SENDER, Destination.NO_OWNER),
+                        envelope.get(JmsField.CLIENT_ID, ""));
+        store.payloads().retain(message.payload(), targets.size());
+        Plan plan = new Plan(envelope, message.bytes(), topic, targets, List.of());
+        fanOut.commit(List.of(reserve(plan, message, 0)));
+        return targets.size();
+    }
+
+    private List<Subscription> targetsOf(
+            Destination destination, JmsFields envelope, long connection, String clientId) {
+        List<Subscription> targets = new ArrayList<>(1);
         for (Subscription subscription : store.catalog().sources().recipients(destination)) {
             if (subscription.spec().accepts(envelope, connection, clientId)) {
                 targets.add(subscription);
             }
         }
-        return new Plan(envelope, bytes, destination, targets);
+        return targets;
     }
 
     private static Map<Subscription, Demand> demandsOf(List<Plan> plans) {
         Map<Subscription, Demand> demands = new LinkedHashMap<>();
         for (Plan plan : plans) {
             for (Subscription target : plan.targets) {
+                demands.merge(target, new Demand(1, plan.bytes), Demand::plus);
+            }
+            for (Subscription target : plan.expected) {
                 demands.merge(target, new Demand(1, plan.bytes), Demand::plus);
             }
         }
@@ -376,11 +424,15 @@ final class Publisher {
                         0,
                         null,
                         store.index().keysOf(envelope));
+        return reserve(plan, message, envelope.get(JmsField.DELIVERY_TIME, 0L));
+    }
+
+    private RoutedMessage reserve(Plan plan, QueuedMessage message, long dueMs) {
         RoutedMessage routed =
                 new RoutedMessage(
                         store.rows().nextId(),
                         message,
-                        envelope.get(JmsField.DELIVERY_TIME, 0L),
+                        dueMs,
                         plan.targets.stream().mapToLong(Subscription::id).toArray(),
                         plan.passesThrough() ? plan.destination : null);
         fanOut.reserve(routed);

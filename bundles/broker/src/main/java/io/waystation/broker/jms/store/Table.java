@@ -33,7 +33,7 @@ public enum Table {
     ORIGIN('A'),
     /**
      * Key: subscription id. Value: destination, flags, client id, name, selector, owning
-     * connection.
+     * connection. From feature level 7, a topic may have one that is its schedule.
      */
     SUBSCRIPTION('s'),
     /**
@@ -100,7 +100,8 @@ public enum Table {
     /**
      * Key: connection number, stream. Value: the token of its last successful send. Feature level
      * 6. From release 2.0.0 on, the prefix, first and last number of each {@linkplain StreamTokens
-     * run} follow, which 1.2.0 ignores.
+     * run} follow, which 1.2.0 ignores. It also never reads the rows beyond the last stream, which
+     * have the runs that streams have displaced.
      */
     STREAM_TOKEN('N'),
     /**

@@ -66,6 +66,13 @@ public interface QueueConnection {
     CompletionStage<Void> deleteTemporary(QueueAddress address);
 
     /**
+     * Deletes a permanent destination if it exists, as an operator would: the user must be an
+     * administrator, and the deletion is audited and can be undone. Fails with {@code
+     * ILLEGAL_STATE} while it has a consumer or a subscription.
+     */
+    CompletionStage<Void> destroy(QueueAddress address);
+
+    /**
      * Reports the user's temporary destinations to the listener from now on, the existing ones
      * before the stage completes.
      */
@@ -113,7 +120,10 @@ public interface QueueConnection {
      */
     CompletionStage<Void> settle(Outcome outcome, String reason, long... deliveryIds);
 
-    /** Reads a queue without consuming it, from the start or from a page's cursor. */
+    /**
+     * Reads a queue without consuming it, from the start or from a page's cursor. Unsettled
+     * deliveries are included.
+     */
     CompletionStage<Page> browse(QueueAddress queue, String selector, OptionalLong cursor);
 
     /**
