@@ -23,6 +23,9 @@ public final class DeadLetterProperties {
     /** When the message left, in milliseconds since 1970; a long. */
     public static final String FAILED_AT = "JMS_WaystationFailedAt";
 
+    /** The expiration time that the message had; a long, and absent if it had none. */
+    public static final String EXPIRATION = "JMS_WaystationExpiration";
+
     /** The number of failed deliveries before the message left; an int. */
     public static final String DELIVERIES = "JMS_WaystationDeliveries";
 

@@ -33,6 +33,7 @@ public final class Messages {
     private static final String DEAD_LETTER_REASON = "JMS_WaystationReason";
     private static final String DEAD_LETTER_ORIGIN = "JMS_WaystationOrigin";
     private static final String DEAD_LETTER_DETAIL = "JMS_WaystationDetail";
+    private static final String DEAD_LETTER_EXPIRATION = "JMS_WaystationExpiration";
     private static final int PRIORITY_MAX = 9;
 
     /** The ids that ActiveMQ's client, Waystation's client and the node give to single messages. */
@@ -248,7 +249,9 @@ public final class Messages {
         if (stored.get(DEAD_LETTER_REASON) instanceof String reason) {
             properties.put(
                     ActiveMQMessage.DLQ_DELIVERY_FAILURE_CAUSE_PROPERTY,
-                    stored.getOrDefault(DEAD_LETTER_DETAIL, reason));
+                    "java.lang.Throwable: " + stored.getOrDefault(DEAD_LETTER_DETAIL, reason));
+            properties.putIfAbsent(
+                    "originalExpiration", stored.getOrDefault(DEAD_LETTER_EXPIRATION, 0L));
         }
         Object group = properties.remove(GROUP_ID);
         message.setGroupID(group == null ? null : group.toString());

@@ -65,7 +65,8 @@ class ClassicBehaviourTest extends OpenWireFixture {
 
     @Test
     void aDeadLetterNamesItsCauseAndItsOrigin() throws Exception {
-        send(queue, "poison");
+        Message sent = session.createTextMessage("poison");
+        session.createProducer(queue).send(sent, DeliveryMode.PERSISTENT, 4, 3_600_000);
         Session failing =
                 connect("jms.redeliveryPolicy.maximumRedeliveries=0")
                         .createSession(true, Session.SESSION_TRANSACTED);
@@ -75,8 +76,11 @@ class ClassicBehaviourTest extends OpenWireFixture {
         ActiveMQMessage letter = (ActiveMQMessage) deadLetter(id);
 
         assertEquals(queue, letter.getOriginalDestination());
+        String cause = letter.getStringProperty("dlqDeliveryFailureCause");
         assertTrue(
-                letter.getStringProperty("dlqDeliveryFailureCause").contains("redelivery policy"));
+                cause.startsWith("java.lang.Throwable: Delivery[1] exceeds redelivery policy"),
+                cause);
+        assertEquals(sent.getJMSExpiration(), letter.getLongProperty("originalExpiration"));
     }
 
     @ParameterizedTest

@@ -88,6 +88,8 @@ public record DeadLetter(
         properties.put(DeadLetterProperties.REASON, reason.name());
         properties.compute(DeadLetterProperties.DETAIL, (_, _) -> detail.isEmpty() ? null : detail);
         properties.put(DeadLetterProperties.FAILED_AT, failedAtMs);
+        properties.compute(
+                DeadLetterProperties.EXPIRATION, (_, _) -> envelope.find(JmsField.EXPIRATION));
         properties.put(DeadLetterProperties.DELIVERIES, deliveries);
         if (JmsValues.encodeMap(properties).length <= JmsProtocol.HEADER_BYTES_MAX) {
             envelope.with(JmsField.PROPERTIES, properties);

@@ -170,11 +170,11 @@ public record QueuedMessage(
     /** Decodes this message's stored envelope, with the changes of {@link #annotate}. */
     JmsFields envelope(byte[] stored) {
         JmsFields envelope = JmsFields.decode(stored);
-        if (origin != 0) {
-            envelope.with(JmsField.EXPIRATION, null);
-        }
         if (deadLetter != null) {
             deadLetter.addTo(envelope);
+        }
+        if (origin != 0) {
+            envelope.with(JmsField.EXPIRATION, null);
         }
         return envelope;
     }
