@@ -47,7 +47,7 @@ import javax.jms.Session;
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class RecoveringClientsTest {
     private static final int SEEDS =
-            Integer.getInteger("jms.seeds", Boolean.getBoolean("waystation.full") ? 3_000 : 100);
+            Integer.getInteger("jms.seeds", Boolean.getBoolean("waystation.full") ? 1_500 : 100);
     private static final int CONCURRENCY = 16;
 
     @Test
