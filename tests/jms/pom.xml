@@ -91,6 +91,19 @@
       <version>${reference.activemq.version}</version>
       <scope>test</scope>
     </dependency>
+    <!-- For the differential test. -->
+    <dependency>
+      <groupId>org.apache.activemq</groupId>
+      <artifactId>activemq-amqp</artifactId>
+      <version>${reference.activemq.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.activemq</groupId>
+      <artifactId>activemq-stomp</artifactId>
+      <version>${reference.activemq.version}</version>
+      <scope>test</scope>
+    </dependency>
     <!-- For the tests and the benchmark of the bridge. -->
     <dependency>
       <groupId>org.apache.activemq</groupId>

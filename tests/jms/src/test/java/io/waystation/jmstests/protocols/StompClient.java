@@ -30,7 +30,7 @@ public final class StompClient implements AutoCloseable {
         }
     }
 
-    StompClient(int port) throws IOException {
+    public StompClient(int port) throws IOException {
         this(new Socket(InetAddress.getLoopbackAddress(), port));
     }
 
