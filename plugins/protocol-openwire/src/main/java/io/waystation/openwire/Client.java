@@ -16,7 +16,8 @@ record Client(
         QueueConnection queues,
         Outgoing outgoing,
         Announcements announcements,
-        Negotiation format) {
+        Negotiation format,
+        boolean hasReconnected) {
     static final CompletionStage<Void> DONE = CompletableFuture.completedStage(null);
 
     /** Throws if there are already as many objects of a kind as a connection may have. */

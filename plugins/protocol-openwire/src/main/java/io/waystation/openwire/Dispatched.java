@@ -40,12 +40,17 @@ final class Dispatched {
     private long lastUnorderedId;
 
     private final boolean reportsRecoveries;
+
+    /** Whether the client may still receive, and count, the deliveries of a former socket. */
+    private final boolean hasReconnected;
+
     private long firstId = Long.MAX_VALUE;
     private long lastId;
     private long lastAcknowledgedId;
 
     /** Creates the list of a client that may or may not {@link Negotiation#reportsRecoveries}. */
-    Dispatched(boolean reportsRecoveries) {
+    Dispatched(boolean reportsRecoveries, boolean hasReconnected) {
+        this.hasReconnected = hasReconnected;
         this.reportsRecoveries = reportsRecoveries;
     }
 
@@ -139,7 +144,12 @@ final class Dispatched {
         if (last == null) {
             return List.of();
         }
-        Entry first = count == 1 ? last : find(ack.getFirstMessageId(), false);
+        if (isFormer(ack.getLastMessageId())) {
+            // It was received before a reconnect, and other messages may precede it now.
+            return List.of(last);
+        }
+        MessageId firstNamed = ack.getFirstMessageId();
+        Entry first = count == 1 ? last : isFormer(firstNamed) ? null : find(firstNamed, false);
         if (first != null && !reportsRecoveries) {
             suspectRecovery(first, last, count);
         }
@@ -148,19 +158,18 @@ final class Dispatched {
             return List.of(last);
         }
         // After a reconnect, the count can include messages that have not been dispatched here.
-        int counted = first == null ? Integer.MAX_VALUE : unidentified + count;
+        int counted = unidentified + count;
         Set<Entry> received = certainlyReceived(first, last, counted);
         unidentified = first == null ? 0 : Math.max(0, counted - received.size());
-        if (unidentified > 0) {
-            boolean mayHaveWaited = last.id <= lastUnorderedId;
-            entries.values().stream()
-                    .filter(each ->
-                            each.id < last.id || each.priority > last.priority || mayHaveWaited)
-                    .forEach(inDoubt::add);
+        if (first != null && unidentified > 0) {
+            doubt(first, last);
             inDoubt.removeAll(received);
         }
-        // Some clients report no first rollback, so any dispatched message may have been counted.
-        if (unidentified > 0 && unidentified == entries.size() - received.size()) {
+        int unsettled = entries.size() - received.size();
+        if (unidentified > (reportsRecoveries ? inDoubt.size() : unsettled)) {
+            // The count is wrong, so nothing follows from it.
+            unidentified = 0;
+        } else if (unidentified > 0 && unidentified == unsettled && !hasReconnected) {
             received.addAll(entries.values());
             unidentified = 0;
         }
@@ -168,6 +177,21 @@ final class Dispatched {
             inDoubt.clear();
         }
         return received.stream().sorted(Comparator.comparingLong(each -> each.id)).toList();
+    }
+
+    /**
+     * Notes the messages that a client may have received between two others. One that was ahead of
+     * the first is not among them: it has been counted before, or the client has dropped it.
+     */
+    private void doubt(Entry first, Entry last) {
+        boolean mayHaveWaited = last.id <= lastUnorderedId;
+        for (Entry each : entries.values()) {
+            boolean precedesLast = each.id < last.id || each.priority > last.priority;
+            boolean followsFirst = each.id > first.id || each.priority < first.priority;
+            if (mayHaveWaited || (precedesLast && (followsFirst || each.id <= lastUnorderedId))) {
+                inDoubt.add(each);
+            }
+        }
     }
 
     /**
@@ -207,10 +231,12 @@ final class Dispatched {
         Set<Entry> named = new HashSet<>(List.of(last));
         if (first != null) {
             named.add(first);
-            if (entries.values().stream().anyMatch(each -> each.hasBeenRolledBack)
-                    && !(first.hasBeenRolledBack && isInOrder(first, last, countMax))) {
-                lastUnorderedId = lastId;
-            }
+        }
+        boolean hasRecovered = entries.values().stream().anyMatch(each -> each.hasBeenRolledBack);
+        if (first == null
+                ? hasRecovered || !reportsRecoveries
+                : hasRecovered && !(first.hasBeenRolledBack && isInOrder(first, last, countMax))) {
+            lastUnorderedId = lastId;
         }
         Set<Entry> all = new HashSet<>(named);
         entries.headMap(last.id).values().stream()
@@ -226,6 +252,10 @@ final class Dispatched {
      * reports a failure. Others may have failed too.
      */
     List<Entry> failedBy(MessageAck ack, List<Entry> range) {
+        if (ack.isRedeliveredAck()
+                && (isFormer(ack.getFirstMessageId()) || isFormer(ack.getLastMessageId()))) {
+            lastUnorderedId = lastId;
+        }
         if (range.isEmpty()) {
             return range;
         }
@@ -295,6 +325,12 @@ final class Dispatched {
         }
     }
 
+    /** Returns whether an id names a delivery from before a reconnect. */
+    private boolean isFormer(@Nullable MessageId id) {
+        return id != null
+                && (id.getBrokerSequenceId() < firstId || id.getBrokerSequenceId() > lastId);
+    }
+
     /**
      * Finds a message by its delivery id. After a reconnect, the client names a redelivered one by
      * its earlier delivery.
@@ -311,7 +347,7 @@ final class Dispatched {
         if (entry != null && entry.messageId.equals(messageId)) {
             return entry;
         }
-        if (id < firstId || id > lastId) {
+        if (isFormer(messageId)) {
             return entries.values().stream()
                     .filter(each -> each.messageId.equals(messageId))
                     .findFirst()

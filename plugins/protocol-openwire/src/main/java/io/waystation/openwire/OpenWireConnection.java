@@ -177,7 +177,11 @@ final class OpenWireConnection implements ConnectionListener, QueueListener {
         commands =
                 new Commands(
                         new Client(
-                                opening, outgoing, announcements, Objects.requireNonNull(format)));
+                                opening,
+                                outgoing,
+                                announcements,
+                                Objects.requireNonNull(format),
+                                info.isFailoverReconnect()));
         CompletionStage<Void> claimed =
                 info.getClientId() == null ? Client.DONE : opening.claim(info.getClientId());
         opening.opened()

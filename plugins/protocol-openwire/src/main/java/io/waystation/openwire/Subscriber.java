@@ -71,7 +71,7 @@ final class Subscriber implements Reader, QueueConsumer.Listener {
     Subscriber(Client client, ConsumerInfo info) {
         this.client = client;
         this.info = info;
-        dispatched = new Dispatched(client.format().reportsRecoveries());
+        dispatched = new Dispatched(client.format().reportsRecoveries(), client.hasReconnected());
         source = Addresses.of(info.getDestination());
         consumer = client.queues().consume(requestOf(info, source), this);
         consumer.setPriority(info.getPriority());

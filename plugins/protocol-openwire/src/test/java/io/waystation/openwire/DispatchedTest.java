@@ -29,13 +29,20 @@ final class DispatchedTest {
         final List<Dispatched.Entry> received = new ArrayList<>();
         final List<Dispatched.Entry> waiting = new ArrayList<>();
         final Set<Dispatched.Entry> acknowledged = new HashSet<>();
+        final List<Integer> batches = new ArrayList<>();
         final boolean sorts;
+        final boolean hasReconnected;
         long lastId;
 
         ModelClient(boolean sorts, boolean reports) {
+            this(sorts, reports, false);
+        }
+
+        ModelClient(boolean sorts, boolean reports, boolean hasReconnected) {
             this.reports = reports;
-            dispatched = new Dispatched(reports);
+            dispatched = new Dispatched(reports, hasReconnected);
             this.sorts = sorts;
+            this.hasReconnected = hasReconnected;
         }
 
         void arrive(int priority) {
@@ -62,6 +69,7 @@ final class DispatchedTest {
                 for (Dispatched.Entry failed : dispatched.failedBy(ack, dispatched.rangeOf(ack))) {
                     assertTrue(
                             !reports
+                                    || hasReconnected
                                     || received.contains(failed)
                                     || recovered.contains(failed)
                                     || acknowledged.contains(failed),
@@ -74,14 +82,28 @@ final class DispatchedTest {
                 prefetch.addAll(0, received);
             } else {
                 waiting.addAll(received);
+                batches.add(received.size());
             }
             received.clear();
+        }
+
+        /** A recovered message of the former socket returns, whether or not this one has it. */
+        void redeliverFormer(long sequence) {
+            MessageId id = new MessageId(new ProducerId("ID:a:1:1"), sequence);
+            id.setBrokerSequenceId(0);
+            prefetch.add(new Dispatched.Entry(0, id, 4));
         }
 
         void redeliver() {
             if (!waiting.isEmpty()) {
                 prefetch.add(waiting.removeFirst());
             }
+        }
+
+        /** One timer returns all messages of a recovery. */
+        void redeliverBatch() {
+            IntStream.range(0, batches.isEmpty() ? 0 : batches.removeFirst())
+                    .forEach(_ -> redeliver());
         }
 
         MessageAck ack(byte type) {
@@ -101,7 +123,10 @@ final class DispatchedTest {
             acknowledged.addAll(received);
             received.clear();
             for (Dispatched.Entry settled : dispatched.receivedBy(ack)) {
-                assertTrue(acknowledged.contains(settled), () -> "lost with seed " + seed);
+                assertTrue(
+                        acknowledged.stream()
+                                .anyMatch(each -> each.messageId.equals(settled.messageId)),
+                        () -> "lost with seed " + seed);
                 dispatched.remove(settled);
             }
         }
@@ -118,6 +143,37 @@ final class DispatchedTest {
         client.acknowledge(0);
 
         assertTrue(client.dispatched.contains(4));
+    }
+
+    /**
+     * With {@code optimizeAcknowledge}, a client may forget a message whose listener has failed.
+     */
+    @Test
+    void aMessageThatTheClientHasDroppedIsNotSettledByItsAge() {
+        ModelClient client = new ModelClient(false, true);
+        List.of(4, 4, 1, 4, 4, 4, 4).forEach(client::arrive);
+        client.prefetch.removeFirst();
+        for (int batch = 0; batch < 2; batch++) {
+            IntStream.range(0, 3).forEach(_ -> client.receive());
+            client.acknowledge(0);
+        }
+
+        assertTrue(client.dispatched.contains(1));
+    }
+
+    @Test
+    void aCountThatNoMessageExplainsSettlesNoLaterOne() {
+        ModelClient client = new ModelClient(false, true);
+        List.of(4, 4, 4, 4, 4).forEach(client::arrive);
+        client.receive();
+        client.received.addAll(List.of(client.received.getFirst(), client.received.getFirst()));
+        client.acknowledge(0);
+        for (int i = 0; i < 2; i++) {
+            client.receive();
+            client.acknowledge(0);
+        }
+
+        assertEquals(2, client.dispatched.all().size());
     }
 
     @Test
@@ -149,6 +205,27 @@ final class DispatchedTest {
         assertTrue(
                 client.dispatched.all().size() < 200,
                 () -> client.dispatched.all().size() + " are left");
+    }
+
+    @Test
+    void theDeliveriesOfAFormerSocketSettleNoOtherMessage() {
+        for (long seed = 0; seed < 20_000; seed++) {
+            Random random = new Random(seed * 7_919);
+            ModelClient client = new ModelClient(seed % 2 == 0, true, true);
+            List<Integer> priorities = seed % 3 == 0 ? List.of(4) : List.of(1, 4, 9);
+            client.arrive(4);
+            for (int step = 0; step < 40; step++) {
+                switch (random.nextInt(15)) {
+                    case 0, 1, 2 ->
+                            client.arrive(priorities.get(random.nextInt(priorities.size())));
+                    case 3, 4, 5, 6, 7, 8 -> client.receive();
+                    case 9, 10 -> client.acknowledge(seed);
+                    case 11 -> client.recover(false);
+                    case 12 -> client.redeliverFormer(random.nextBoolean() ? 1 : 1_000);
+                    default -> client.redeliverBatch();
+                }
+            }
+        }
     }
 
     @ParameterizedTest

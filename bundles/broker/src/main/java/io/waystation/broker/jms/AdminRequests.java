@@ -191,6 +191,22 @@ final class AdminRequests {
                 : List.of();
     }
 
+    private void requireUnused(Destination destination) {
+        String subject = "The " + destination.address();
+        if (catalog.sources().recipients(destination).stream().anyMatch(AdminRequests::isListed)) {
+            throw JmsError.ILLEGAL_STATE.exception(
+                    subject + " has subscriptions; close or unsubscribe them first");
+        }
+        // ActiveMQ keeps them elsewhere, so its clients do not expect to lose them.
+        if (destination.subscriptions().stream()
+                .anyMatch(each -> each.counters().scheduled() > 0)) {
+            throw JmsError.ILLEGAL_STATE.exception(
+                    subject
+                            + " has scheduled messages; wait for them, or delete it in the"
+                            + " console");
+        }
+    }
+
     private void delete(JmsFields request) {
         boolean ifUnused = argument(request, JmsCommand.IF_UNUSED, false).equals(true);
         if (ifUnused && catalog.find(request.get(JmsField.DESTINATION)) == null) {
@@ -198,13 +214,8 @@ final class AdminRequests {
         }
         Destination destination = destination(request);
         destination.requireIdle();
-        if (ifUnused
-                && catalog.sources().recipients(destination).stream()
-                        .anyMatch(AdminRequests::isListed)) {
-            throw JmsError.ILLEGAL_STATE.exception(
-                    "The "
-                            + destination.address()
-                            + " has subscriptions; close or unsubscribe them first");
+        if (ifUnused) {
+            requireUnused(destination);
         }
         String link = bridges.topicOf(destination);
         bridges.link(destination, "");

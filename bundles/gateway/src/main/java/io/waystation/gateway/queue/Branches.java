@@ -11,13 +11,26 @@ import io.waystation.wire.jms.JmsProtocol;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** The XA calls of a connection. */
-record Branches(Calls calls) implements QueueBranches {
+final class Branches implements QueueBranches {
     private static final int PART_BYTES_MAX = 64;
+
+    private final Calls calls;
+
+    /** The last id that each stream has committed on this socket, which no client replays on it. */
+    private final Map<Long, String> committed = new HashMap<>();
+
+    private long reuses;
+
+    Branches(Calls calls) {
+        this.calls = calls;
+    }
 
     @Override
     public CompletionStage<Void> start(Id branch) {
@@ -41,9 +54,10 @@ record Branches(Calls calls) implements QueueBranches {
     @Override
     public CompletionStage<Void> commit(Id branch, boolean isOnePhase) {
         return calls.request(
-                "xa_commit",
-                JmsOperation.XA_COMMIT,
-                () -> withToken(branch).with(JmsField.ONE_PHASE, isOnePhase));
+                        "xa_commit",
+                        JmsOperation.XA_COMMIT,
+                        () -> withToken(branch).with(JmsField.ONE_PHASE, isOnePhase))
+                .thenRun(() -> committed.put(streamOf(branch), textOf(branch)));
     }
 
     @Override
@@ -95,16 +109,25 @@ record Branches(Calls calls) implements QueueBranches {
         return new JmsFields().with(JmsField.XID, encode(branch));
     }
 
-    /** Branches use the streams above those of the senders. */
-    private static JmsFields withToken(Id branch) {
-        byte[] xid = encode(branch);
-        long stream =
-                (long) QueueConnection.SENDERS
-                        + Math.floorMod(
-                                Arrays.hashCode(xid),
-                                JmsProtocol.STREAMS_MAX - QueueConnection.SENDERS);
+    /** An id that is used again gets a new token, or the master would take it for a replay. */
+    private JmsFields withToken(Id branch) {
+        long stream = streamOf(branch);
+        String text = textOf(branch);
+        boolean isReused = text.equals(committed.get(stream));
         return naming(branch)
                 .with(JmsField.STREAM, stream)
-                .with(JmsField.TOKEN, Base64.getEncoder().encodeToString(xid));
+                .with(JmsField.TOKEN, isReused ? text + "#" + ++reuses : text);
+    }
+
+    /** Branches use the streams above those of the senders. */
+    private static long streamOf(Id branch) {
+        return (long) QueueConnection.SENDERS
+                + Math.floorMod(
+                        Arrays.hashCode(encode(branch)),
+                        JmsProtocol.STREAMS_MAX - QueueConnection.SENDERS);
+    }
+
+    private static String textOf(Id branch) {
+        return Base64.getEncoder().encodeToString(encode(branch));
     }
 }

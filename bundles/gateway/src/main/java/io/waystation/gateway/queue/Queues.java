@@ -50,6 +50,7 @@ public final class Queues implements QueueConnection {
     private final QueueListener listener;
     private final QueueContext context;
     private final Calls calls;
+    private final Branches branches;
     private final Sequencer sequencer;
     private final Inbox inbox;
     private final Settlements settlements;
@@ -84,6 +85,7 @@ public final class Queues implements QueueConnection {
                         access.caller(),
                         context,
                         login.hasVendorSyntax());
+        branches = new Branches(calls);
         sequencer = new Sequencer(calls);
         inbox = new Inbox(calls);
         settlements = new Settlements(calls);
@@ -207,7 +209,7 @@ public final class Queues implements QueueConnection {
 
     @Override
     public QueueBranches branches() {
-        return new Branches(calls);
+        return branches;
     }
 
     @Override

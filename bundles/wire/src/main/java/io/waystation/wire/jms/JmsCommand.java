@@ -136,7 +136,7 @@ public enum JmsCommand {
 
     /**
      * The flag with which {@link #DELETE_DESTINATION} ignores a destination that does not exist,
-     * and refuses a topic that has a subscription.
+     * and refuses one that has a subscription or a scheduled message.
      */
     public static final String IF_UNUSED = "ifUnused";
 }

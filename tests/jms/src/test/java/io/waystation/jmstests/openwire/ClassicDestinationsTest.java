@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Enumeration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /** Tests that destinations are scheduled, browsed and destroyed as with ActiveMQ Classic. */
 class ClassicDestinationsTest extends OpenWireFixture {
@@ -101,6 +102,21 @@ class ClassicDestinationsTest extends OpenWireFixture {
         wildcard.close();
 
         destroy(topic);
+    }
+
+    @Test
+    void aDestinationWithScheduledMessagesIsNotDestroyed() throws Exception {
+        classicDiffers("keeps scheduled messages outside their destination");
+        for (Destination destination : List.of(queue, session.createTopic(name))) {
+            Message message = session.createMessage();
+            message.setLongProperty("AMQ_SCHEDULED_DELAY", TimeUnit.HOURS.toMillis(1));
+            session.createProducer(destination).send(message);
+
+            String refusal =
+                    assertThrows(JMSException.class, () -> destroy(destination)).getMessage();
+
+            assertTrue(refusal.contains("has scheduled messages"), refusal);
+        }
     }
 
     private void assertInUse(Destination destination) {

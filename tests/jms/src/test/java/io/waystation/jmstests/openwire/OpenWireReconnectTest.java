@@ -15,6 +15,7 @@ import jakarta.jms.MessageConsumer;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
 import jakarta.jms.TemporaryQueue;
+import jakarta.jms.Topic;
 import jakarta.jms.TransactionRolledBackException;
 import jakarta.jms.XAConnection;
 import jakarta.jms.XASession;
@@ -165,6 +166,54 @@ class OpenWireReconnectTest extends OpenWireFixture {
         dropSockets();
         committing.get();
         expectInQueue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aReusedXidIsNotTakenForAReplay(boolean isOnePhase) throws Exception {
+        Xid xid = new TestXid();
+        XASession worker = xaSession(url(""));
+        for (String text : numbers(0, 3)) {
+            sendIn(worker, xid, XAResource.TMNOFLAGS, text);
+            if (!isOnePhase) {
+                worker.getXAResource().prepare(xid);
+            }
+            worker.getXAResource().commit(xid, isOnePhase);
+        }
+
+        expectInQueue(numbers(0, 3));
+    }
+
+    /** The client's next acknowledgement also counts what it received on the former socket. */
+    @Test
+    void aLazyAcknowledgementAfterAReconnectLeavesThePrefetch() throws Exception {
+        Connection lazy =
+                connectTo(
+                        "failover:(tcp://127.0.0.1:%d)?jms.clientID=%s&jms.prefetchPolicy.all=10&jms.checkForDuplicates=false"
+                                .formatted(relay.port(), name));
+        Session own = lazy.createSession(Session.DUPS_OK_ACKNOWLEDGE);
+        Topic topic = own.createTopic(name);
+        MessageConsumer first = own.createDurableSubscriber(topic, "lazy");
+        send(topic, numbers(0, 10));
+        awaitPrefetched(first, 10);
+        for (String text : numbers(0, 4)) {
+            assertEquals(text, text(next(first)));
+        }
+
+        dropSockets();
+        awaitPrefetched(first, 10);
+        for (String text : numbers(0, 6)) {
+            assertEquals(text, text(next(first)));
+        }
+        first.close();
+
+        MessageConsumer second = own.createDurableSubscriber(topic, "lazy");
+        send(topic, "end");
+        List<String> left = new ArrayList<>();
+        while (!left.contains("end")) {
+            left.add(text(next(second)));
+        }
+        assertTrue(left.containsAll(List.of(numbers(6, 10))), left::toString);
     }
 
     @Test

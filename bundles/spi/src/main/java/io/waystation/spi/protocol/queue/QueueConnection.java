@@ -68,7 +68,7 @@ public interface QueueConnection {
     /**
      * Deletes a permanent destination if it exists, as an operator would: the user must be an
      * administrator, and the deletion is audited and can be undone. Fails with {@code
-     * ILLEGAL_STATE} while it has a consumer or a subscription.
+     * ILLEGAL_STATE} while it has a consumer, a subscription or a scheduled message.
      */
     CompletionStage<Void> destroy(QueueAddress address);
 
