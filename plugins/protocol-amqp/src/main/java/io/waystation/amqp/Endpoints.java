@@ -45,12 +45,13 @@ final class Endpoints {
                 client.transport.guarded(
                         link -> attach(link, () -> new IncomingLink(client, link))));
         session.closeHandler(client.transport.guarded(this::end));
+        session.localCloseHandler(client.transport.guarded(this::abandon));
         session.open();
     }
 
     /** Ends all links, because the client closes the connection. */
-    void endAll(boolean isOrderly) {
-        sessions.values().forEach(links -> endEach(links.values(), isOrderly));
+    void endAll() {
+        sessions.values().forEach(links -> endEach(links.values()));
     }
 
     private <L extends Link<L>> void attach(L link, Supplier<LinkHandler> newHandler) {
@@ -69,7 +70,7 @@ final class Endpoints {
                     handler.start();
                 },
                 error -> {
-                    handler.end(LinkHandler.End.FAILED);
+                    handler.end(LinkHandler.End.ABANDONED);
                     link.open().setCondition(error).close();
                 });
     }
@@ -81,7 +82,7 @@ final class Endpoints {
                 link.isRemotelyClosed() ? LinkHandler.End.CLOSED : LinkHandler.End.DETACHED;
         Runnable respond = link.isRemotelyClosed() ? link::close : link::detach;
         client.answer(
-                handler.end(link.getRemoteCondition() == null ? how : LinkHandler.End.FAILED),
+                handler.end(link.getRemoteCondition() == null ? how : LinkHandler.End.ABANDONED),
                 _ -> respond.run(),
                 error -> {
                     link.setCondition(error);
@@ -95,16 +96,24 @@ final class Endpoints {
         forget(session);
         links.keySet().forEach(this::forget);
         client.answer(
-                endEach(links.values(), session.getRemoteCondition() == null),
+                endEach(links.values()),
                 _ -> session.close(),
                 error -> session.setCondition(error).close());
     }
 
-    private static CompletionStage<Void> endEach(Collection<LinkHandler> links, boolean isOrderly) {
-        LinkHandler.End how = isOrderly ? LinkHandler.End.DETACHED : LinkHandler.End.FAILED;
+    /** A failed session discards its frames, of which some may belong to a transaction. */
+    private void abandon(Session session) {
+        if (sessions.containsKey(session)) {
+            client.transactions.failAll(
+                    new QueueException(Reason.ILLEGAL_STATE, "A session has failed"));
+            endEach(linksOf(session).values());
+        }
+    }
+
+    private static CompletionStage<Void> endEach(Collection<LinkHandler> links) {
         return CompletableFuture.allOf(
                 links.stream()
-                        .map(link -> link.end(how).toCompletableFuture())
+                        .map(link -> link.end(LinkHandler.End.ABANDONED).toCompletableFuture())
                         .toArray(CompletableFuture<?>[]::new));
     }
 
@@ -113,6 +122,7 @@ final class Endpoints {
     }
 
     private void admit(Endpoint<?> endpoint) {
+        client.transport.rules.onOpened(endpoint);
         int cost = OVERHEAD_BYTES + client.transport.frames.frameBytes();
         bytes += cost;
         endpoint.setLinkedResource(cost);

@@ -1,5 +1,6 @@
 package io.waystation.openwire;
 
+import io.waystation.internal.queue.DestinationName;
 import io.waystation.openwire.message.Addresses;
 import io.waystation.openwire.message.Messages;
 import io.waystation.spi.protocol.queue.ConsumerRequest;
@@ -45,7 +46,7 @@ final class Subscriber implements Reader, QueueConsumer.Listener {
     private final ConsumerInfo info;
     private final QueueAddress source;
     private final QueueConsumer consumer;
-    private final Dispatched dispatched = new Dispatched();
+    private final Dispatched dispatched;
 
     /** The hashes of the latest message groups, whose names may be long. */
     private final SequencedSet<Integer> groups = new LinkedHashSet<>();
@@ -70,6 +71,7 @@ final class Subscriber implements Reader, QueueConsumer.Listener {
     Subscriber(Client client, ConsumerInfo info) {
         this.client = client;
         this.info = info;
+        dispatched = new Dispatched(client.format().reportsRecoveries());
         source = Addresses.of(info.getDestination());
         consumer = client.queues().consume(requestOf(info, source), this);
         consumer.setPriority(info.getPriority());
@@ -77,12 +79,7 @@ final class Subscriber implements Reader, QueueConsumer.Listener {
     }
 
     private static ConsumerRequest requestOf(ConsumerInfo info, QueueAddress source) {
-        // A queue keeps its messages anyway.
-        if (info.isRetroactive() && info.getDestination().isTopic()) {
-            throw new QueueException(
-                    Reason.UNSUPPORTED,
-                    "The option consumer.retroactive is not supported for a topic");
-        }
+        DestinationName.checkRetroactive(info.isRetroactive(), source);
         Set<Option> options = EnumSet.noneOf(Option.class);
         if (info.isDurable()) {
             options.add(Option.DURABLE);

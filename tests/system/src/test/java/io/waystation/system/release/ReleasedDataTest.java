@@ -290,6 +290,13 @@ final class ReleasedDataTest {
             for (String node : nodes.nodes()) {
                 nodes.runAt(node, "backup", "restore", unpacked.resolve(Fixture.BACKUP).toString());
             }
+            // A node without a CA gets that of the backup, which its clients already trust.
+            if (fixture.release().hasLevelThree()
+                    && Files.exists(unpacked.resolve(Fixture.AUTHORITY))) {
+                Files.copy(
+                        unpacked.resolve(Fixture.AUTHORITY),
+                        nodes.directory().resolve(Fixture.AUTHORITY));
+            }
             nodes.reopen();
             nodes.start();
             expected.data().verify(client);
