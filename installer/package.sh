@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds the installable packages. See docs/tasks/operations.md and docs/decisions/0021-packages.md.
+# Builds the installable packages. See docs/tasks/operations.md and docs/design/build.md#packages.
 set -euo pipefail
 umask 022
 export LC_ALL=C.UTF-8

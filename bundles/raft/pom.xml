@@ -18,7 +18,7 @@
       <artifactId>waystation-spi</artifactId>
       <version>${project.version}</version>
     </dependency>
-    <!-- What it would bring and what is left out: docs/decisions/0007-sofajraft.md -->
+    <!-- What it would bring and what is left out: docs/design/replication.md#sofajraft -->
     <dependency>
       <groupId>com.alipay.sofa</groupId>
       <artifactId>jraft-core</artifactId>

@@ -26,7 +26,7 @@
         <artifactId>bnd-maven-plugin</artifactId>
       </plugin>
       <plugin>
-        <!-- Embeds the few classes of Bouncy Castle that are used; see docs/decisions/0008. -->
+        <!-- Embeds the few classes of Bouncy Castle that are used; see docs/design/security.md. -->
         <artifactId>maven-shade-plugin</artifactId>
         <version>3.6.2</version>
         <executions>

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Usage: image.sh TREE WORK ARCHITECTURE GZIP_LEVEL OUTPUT
 # Writes a staged tree as an OCI archive, with its SBOM and a Compose file. Runs no program of the target.
-# See docs/decisions/0108-container-image.md.
+# See docs/design/build.md#container-image.
 set -euo pipefail
 shopt -s inherit_errexit
 tree=$1 work=$2 architecture=$3 level=$4 output=$5

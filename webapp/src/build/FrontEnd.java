@@ -21,8 +21,9 @@ import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 
 /**
- * Unpacks Vaadin's prebuilt front end without its commercial components (decision 0106). The
- * arguments are the jar and the output directory. Fails if the jar has an unexpected layout.
+ * Unpacks Vaadin's prebuilt front end without its commercial components
+ * (docs/design/build.md#licenses). The arguments are the jar and the output directory. Fails if the
+ * jar has an unexpected layout.
  */
 final class FrontEnd {
     private static final ObjectMapper JSON = new ObjectMapper();

@@ -29,7 +29,7 @@ final class ManualTest {
                     List.of(),
                     files.map(file -> file.toString().substring("..".length()))
                             .filter(path -> path.endsWith(".md") && !listed.contains(path))
-                            .filter(path -> !path.matches(".*/(README.md|decisions/.*)"))
+                            .filter(path -> !path.matches(".*/(README.md|design/.*)"))
                             .toList());
         }
     }

@@ -7,7 +7,8 @@ import java.util.function.Supplier;
 
 /**
  * Says whether a change may delete, hide or skip unread messages. The client, the commands, the
- * HTTP API and the console all decide that here (decision 0112). Immutable.
+ * HTTP API and the console all decide that here (docs/design/storage.md#consent-to-a-loss).
+ * Immutable.
  */
 public final class LossConsent {
     /** The code of the refusal. */

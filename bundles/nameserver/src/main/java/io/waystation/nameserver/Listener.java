@@ -2,7 +2,10 @@ package io.waystation.nameserver;
 
 import io.waystation.spi.route.PublishedAddress;
 
-/** The port through which a client has reached the name server (decision 0107). */
+/**
+ * The port through which a client has reached the name server
+ * (docs/design/cluster.md#external-addresses).
+ */
 enum Listener {
     INTERNAL,
     EXTERNAL;

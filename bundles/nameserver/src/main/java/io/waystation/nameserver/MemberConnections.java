@@ -22,10 +22,11 @@ import java.util.Properties;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Authenticates and encrypts the connections of one Hazelcast member (docs/decisions/0060). As the
- * socket interceptor, it runs the {@link SecretHandshake}. Its handlers then sit between the socket
- * and Hazelcast's own, where the enterprise edition has its TLS. Thread-safe; Hazelcast calls each
- * handler on one I/O thread at a time.
+ * Authenticates and encrypts the connections of one Hazelcast member
+ * (docs/design/security.md#name-servers). As the socket interceptor, it runs the {@link
+ * SecretHandshake}. Its handlers then sit between the socket and Hazelcast's own, where the
+ * enterprise edition has its TLS. Thread-safe; Hazelcast calls each handler on one I/O thread at a
+ * time.
  */
 final class MemberConnections implements MemberSocketInterceptor {
     private final SecretHandshake handshake;

@@ -27,8 +27,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * Keeps a name server's Hazelcast member running (docs/decisions/0116). It repeats a failed join,
- * and replaces a member that would never find the others again. Thread-safe.
+ * Keeps a name server's Hazelcast member running (docs/design/cluster.md#name-servers). It repeats
+ * a failed join, and replaces a member that would never find the others again. Thread-safe.
  */
 final class MemberSupervisor {
     private static final Logger LOG = LoggerFactory.getLogger(MemberSupervisor.class);

@@ -7,10 +7,10 @@ import io.waystation.spi.site.SiteStatus;
 import java.util.List;
 
 /**
- * Applies a primary's wait for the other site to the whole site instead of each node, as decision
- * 0020 describes. An operator fails over only from a site that is down. A node therefore need not
- * wait if its site has kept running, and must wait if its site was down although the node was not.
- * Not thread-safe.
+ * Applies a primary's wait for the other site to the whole site instead of each node, as
+ * docs/design/sites.md#a-primary-that-was-down describes. An operator fails over only from a site
+ * that is down. A node therefore need not wait if its site has kept running, and must wait if its
+ * site was down although the node was not. Not thread-safe.
  */
 final class StartupWait {
     /** How long a site may be without a master before it counts as down. It covers an election. */

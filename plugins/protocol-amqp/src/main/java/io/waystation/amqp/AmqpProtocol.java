@@ -8,7 +8,7 @@ import org.osgi.service.component.annotations.Component;
 
 import java.util.List;
 
-/** Serves AMQP 1.0 clients; see decision 0128. Stateless. */
+/** Serves AMQP 1.0 clients; see docs/design/jms.md#amqp. Stateless. */
 @Component(service = ProtocolProvider.class)
 public final class AmqpProtocol implements ProtocolProvider {
     @Override

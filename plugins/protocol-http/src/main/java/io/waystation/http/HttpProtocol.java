@@ -11,7 +11,7 @@ import org.osgi.service.component.annotations.Component;
 
 import java.util.List;
 
-/** Serves applications over HTTP/1.1; see decision 0118. Stateless. */
+/** Serves applications over HTTP/1.1; see docs/design/clients.md#http. Stateless. */
 @Component(service = ProtocolProvider.class)
 public final class HttpProtocol implements ProtocolProvider {
     /** The query carries a message's properties, which brokers limit to 32 KiB. */

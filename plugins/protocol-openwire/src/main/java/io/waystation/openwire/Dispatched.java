@@ -131,7 +131,7 @@ final class Dispatched {
      * Returns the messages that are known to be received after an acknowledgement outside a
      * transaction, and that the caller must remove. A client may sort its prefetch by priority, but
      * names only its first message, its last, and their count. The others stay in doubt until the
-     * counts leave no choice (decision 0128).
+     * counts leave no choice (docs/design/jms.md#openwire).
      */
     List<Entry> receivedBy(MessageAck ack) {
         int count = ack.getMessageCount();

@@ -8,7 +8,7 @@ import org.osgi.service.component.annotations.Component;
 
 import java.util.List;
 
-/** Serves the clients of ActiveMQ Classic; see decision 0128. Stateless. */
+/** Serves the clients of ActiveMQ Classic; see docs/design/jms.md#openwire. Stateless. */
 @Component(service = ProtocolProvider.class)
 public final class OpenWireProtocol implements ProtocolProvider {
     @Override

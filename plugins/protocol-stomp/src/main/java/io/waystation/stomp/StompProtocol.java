@@ -8,7 +8,7 @@ import org.osgi.service.component.annotations.Component;
 
 import java.util.List;
 
-/** Serves STOMP clients; see decision 0128. Stateless. */
+/** Serves STOMP clients; see docs/design/jms.md#stomp. Stateless. */
 @Component(service = ProtocolProvider.class)
 public final class StompProtocol implements ProtocolProvider {
     @Override

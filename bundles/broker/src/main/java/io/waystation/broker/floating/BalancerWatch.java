@@ -19,10 +19,10 @@ import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 
 /**
- * Decides whether this replica publishes its group's load balancer (decision 0115). It does so from
- * the first successful probe until probes have failed for five seconds while the master served. The
- * result never reaches the controller, so it cannot start an election. Runs on the group's
- * executor.
+ * Decides whether this replica publishes its group's load balancer
+ * (docs/design/clients.md#floating-addresses-and-load-balancers). It does so from the first
+ * successful probe until probes have failed for five seconds while the master served. The result
+ * never reaches the controller, so it cannot start an election. Runs on the group's executor.
  */
 public final class BalancerWatch {
     static final String ALARM = "PUBLISHED_ADDRESS";

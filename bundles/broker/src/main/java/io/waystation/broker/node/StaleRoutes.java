@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Tells how long clients may still take a former master for the master, so that its port must stay
- * open (decision 0077). Thread-safe; never blocks.
+ * open (docs/design/clients.md#stopping-a-node). Thread-safe; never blocks.
  */
 final class StaleRoutes {
     /** RocketMQ's clients refresh their routes every 30 s. The rest covers their next heartbeat. */

@@ -15,7 +15,7 @@ import io.waystation.wire.net.RemotingChannel;
 /**
  * Takes a probe through the stages of a send and a read: the group's queue, the conditions for
  * writing, the commit of the records in flight, the disk and the store. It appends nothing to the
- * log (decision 0079). Thread-safe.
+ * log (docs/design/management.md#probes). Thread-safe.
  */
 public final class ProbeProcessor implements AutoCloseable {
     private static final int WAITING_MAX = 16;

@@ -12,8 +12,8 @@ import java.util.Set;
 
 /**
  * Compares a broker group with the others. A <em>weaker</em> group can lose acknowledged messages
- * with one node, while another group does not. It gets new topics only on request (decision 0073).
- * Thread-safe and non-blocking.
+ * with one node, while another group does not. It gets new topics only on request
+ * (docs/design/clients.md#topics-and-queues). Thread-safe and non-blocking.
  */
 public record GroupDurability(BrokerOptions options, ReplicaView replica, RouteRegistry routes) {
     /**

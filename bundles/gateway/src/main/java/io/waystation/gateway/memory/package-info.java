@@ -1,6 +1,6 @@
 /**
- * Keeps the connections to the queues within the node's memory by pausing them (decision 0129).
- * Nothing here refuses a request or closes a connection.
+ * Keeps the connections to the queues within the node's memory by pausing them
+ * (docs/design/jms.md#back-pressure). Nothing here refuses a request or closes a connection.
  */
 @NullMarked
 package io.waystation.gateway.memory;

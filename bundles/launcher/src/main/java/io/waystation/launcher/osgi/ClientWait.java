@@ -25,7 +25,7 @@ import java.util.function.LongSupplier;
 
 /**
  * The step before a node closes its broker ports: it hands over its groups, and keeps forwarding
- * until clients have refreshed their routes (decision 0077). Thread-safe.
+ * until clients have refreshed their routes (docs/design/clients.md#stopping-a-node). Thread-safe.
  */
 public final class ClientWait {
     /** The longest wait after the hand-over. */

@@ -38,7 +38,7 @@ import java.util.stream.Stream;
  *
  * <p>It uses neither SOFAJRaft's executors for AppendEntries requests nor its {@code onClosed}. The
  * library waits up to 15 s for such an executor to end, and meanwhile holds a lock that both the
- * queued requests and the transport's thread would need. See decision 0007.
+ * queued requests and the transport's thread would need. See docs/design/replication.md#sofajraft.
  */
 final class RequestDispatcher {
     private static final int QUEUED_APPENDS_MAX = 4096;

@@ -1,6 +1,6 @@
 /**
  * Negotiates the feature level and the cluster id with the other nodes, and stores them. The
- * protocol is described in {@code docs/decisions/0014-feature-levels.md}.
+ * protocol is described in {@code docs/design/formats.md}.
  */
 @NullMarked
 package io.waystation.transport.features;

@@ -23,8 +23,9 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Decides which roles a failing node gives up, and to whom (decision 0080). A role moves only to a
- * node that is measurably better. Not thread-safe; never blocks.
+ * Decides which roles a failing node gives up, and to whom
+ * (docs/design/replication.md#failing-masters). A role moves only to a node that is measurably
+ * better. Not thread-safe; never blocks.
  */
 final class ReplacementPolicy {
     private static final Logger LOG = LoggerFactory.getLogger(ReplacementPolicy.class);

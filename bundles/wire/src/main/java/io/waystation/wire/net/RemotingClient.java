@@ -242,8 +242,9 @@ public final class RemotingClient implements AutoCloseable {
     }
 
     /**
-     * Closes connections whose host name no longer leads to their peer (docs/decisions/0116). Its
-     * one thread exists only while it has connections. Thread-safe.
+     * Closes connections whose host name no longer leads to their peer
+     * (docs/design/cluster.md#external-addresses). Its one thread exists only while it has
+     * connections. Thread-safe.
      */
     private static final class DnsWatch {
         private static final Logger LOG = LoggerFactory.getLogger(DnsWatch.class);

@@ -22,8 +22,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 /**
  * Recognizes the <em>echoes</em> of a topic: the messages that the opposite bridge has published at
  * the remote broker. Applications copy properties, so only the message id is evidence. Before each
- * commit, that bridge lists the ids in a queue, which an inbound lane reads (decision 0114). Not
- * thread-safe.
+ * commit, that bridge lists the ids in a queue, which an inbound lane reads
+ * (docs/design/plugins.md#evidence-for-skipping-a-message). Not thread-safe.
  */
 final class Echoes {
     /** Beyond this number of ids in memory, the oldest are forgotten, and their messages cross. */

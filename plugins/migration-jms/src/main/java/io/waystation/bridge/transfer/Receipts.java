@@ -23,7 +23,8 @@ import java.util.stream.Stream;
  * Makes inbound transfers exactly once. A <em>receipt</em> lists the messages of a batch. It is
  * stored atomically with them, and deleted once the source has committed their consumption. The
  * receipts that a transfer inherits thus name all stored messages that can arrive again. Each entry
- * stands for one message, because several can have the same id (decision 0114). Thread-safe.
+ * stands for one message, because several can have the same id
+ * (docs/design/plugins.md#evidence-for-skipping-a-message). Thread-safe.
  */
 final class Receipts {
     static final String TYPE = "receipt";

@@ -17,8 +17,8 @@ import java.util.TreeMap;
 
 /**
  * Withdraws RocketMQ's drained queues from the routes of switched topics, because consumers share
- * empty queues like any others. It offers them again as soon as a message arrives in one (decision
- * 0113). Blocks. Not thread-safe.
+ * empty queues like any others. It offers them again as soon as a message arrives in one
+ * (docs/design/plugins.md#evidence-for-a-drained-topic). Blocks. Not thread-safe.
  */
 final class OldQueues {
     private record Observation(String topic, SourceQueues wanted, long end) {}

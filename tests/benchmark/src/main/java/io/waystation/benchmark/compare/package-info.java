@@ -1,4 +1,7 @@
-/** Compares two running sets of servers in short alternating turns (decision 0105). */
+/**
+ * Compares two running sets of servers in short alternating turns
+ * (docs/design/build.md#comparisons-with-other-brokers).
+ */
 @NullMarked
 package io.waystation.benchmark.compare;
 

@@ -52,8 +52,7 @@ final class DocumentationLinksTest {
         assertLinksResolve(markdownIn(docs, 3));
         assertTrue(
                 Files.readString(docs.resolve("README.md"))
-                        .contains(
-                                "[decisions](decisions), building and testing (`tests/README.md`"));
+                        .contains("(design/README.md), building and testing (`tests/README.md`"));
     }
 
     private static void assertLinksResolve(List<Path> pages) throws IOException {

@@ -19,9 +19,9 @@ import javax.jms.JMSProducer;
 import javax.jms.Message;
 
 /**
- * A JMS queue that feature level 6 stores in runs, delivery ranges and payload lists (decision
- * 0127). Each kind of message fills more than two packs, and each message has its name as its body
- * and its correlation id. Verification consumes the backlog.
+ * A JMS queue that feature level 6 stores in runs, delivery ranges and payload lists
+ * (docs/design/jms.md#runs-and-ranges). Each kind of message fills more than two packs, and each
+ * message has its name as its body and its correlation id. Verification consumes the backlog.
  *
  * <ul>
  *   <li>The {@code held} ones were delivered to a session that was still connected when the nodes

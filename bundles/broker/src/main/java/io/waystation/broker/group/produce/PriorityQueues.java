@@ -9,7 +9,10 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 
-/** Chooses the queues of priority topics and of their retries (decision 0126). Stateless. */
+/**
+ * Chooses the queues of priority topics and of their retries
+ * (docs/design/clients.md#priority-topics). Stateless.
+ */
 final class PriorityQueues {
     private PriorityQueues() {}
 

@@ -17,10 +17,10 @@ import java.util.function.Predicate;
 
 /**
  * Decides where a consumer group starts in a queue in which it has no offset, for every protocol
- * (decision 0112). A reader of the topic starts where lag and retention {@linkplain
- * StoredQueues#unreadFrom count from}. Any other group chooses, and its choice is recorded as an
- * offset. So does a new reader, but it cannot skip messages that followed its start elsewhere.
- * Thread-safe, except where noted.
+ * (docs/design/storage.md#readers). A reader of the topic starts where lag and retention
+ * {@linkplain StoredQueues#unreadFrom count from}. Any other group chooses, and its choice is
+ * recorded as an offset. So does a new reader, but it cannot skip messages that followed its start
+ * elsewhere. Thread-safe, except where noted.
  */
 public final class StartOffsets implements GroupFeature {
     /** The answer that leaves the start to the client. */

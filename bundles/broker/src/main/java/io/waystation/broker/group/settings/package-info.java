@@ -1,4 +1,6 @@
-/** Keeps the rules that govern a group's data in its log; see decision 0069. */
+/**
+ * Keeps the rules that govern a group's data in its log; see docs/design/storage.md#data-settings.
+ */
 @NullMarked
 package io.waystation.broker.group.settings;
 

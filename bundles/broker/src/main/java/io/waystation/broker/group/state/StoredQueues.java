@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
 /**
  * The queues of each topic, including <em>removed</em> queues: those that a reduction of the queue
  * count has left behind with messages. Whatever counts or protects messages must include them
- * (decision 0073). Thread-safe; may read from disk.
+ * (docs/design/clients.md#topics-and-queues). Thread-safe; may read from disk.
  */
 public final class StoredQueues {
     private final GroupState state;

@@ -15,8 +15,8 @@ import java.util.TreeMap;
 /**
  * Finds a scheduled message by its key, in steps. The state table orders them by due time, so the
  * first search of a crowded time reads all its rows. It leaves the key fingerprints of each block
- * of rows in memory, and later searches read only the block that has their key (decision 0124).
- * Confined to the group's executor.
+ * of rows in memory, and later searches read only the block that has their key
+ * (docs/design/performance.md#long-work-on-the-groups-thread). Confined to the group's executor.
  */
 public final class TimerIndex {
     private static final int BLOCK_ROWS = 1_024;

@@ -1,6 +1,7 @@
 /**
  * Measures the storage of topics and JMS destinations, and refuses the producers of those that use
- * too much (decision 0087). Everything is derived from the applied state; nothing is logged.
+ * too much (docs/design/storage.md#storage-use-and-a-full-disk). Everything is derived from the
+ * applied state; nothing is logged.
  */
 @NullMarked
 package io.waystation.broker.group.storage;

@@ -1,6 +1,6 @@
 /**
  * The settings of JMS destinations, and the policies that set them by name pattern. Everything here
- * is confined to the group's executor. See {@code docs/decisions/0041-jms-policies.md}.
+ * is confined to the group's executor. See {@code docs/design/jms.md#policies-and-redelivery}.
  */
 @NullMarked
 package io.waystation.broker.jms.policy;

@@ -26,9 +26,9 @@ import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 
 /**
- * Decides which sends are repeats, and counts them (decision 0117). A key counts from the commit of
- * its send, so a transaction that is rolled back leaves none behind. Where a limit or a damaged
- * message leaves doubt, the send is stored.
+ * Decides which sends are repeats, and counts them (docs/design/clients.md#duplicate-window). A key
+ * counts from the commit of its send, so a transaction that is rolled back leaves none behind.
+ * Where a limit or a damaged message leaves doubt, the send is stored.
  */
 final class DuplicateKeys {
     private final QueueStore store;

@@ -7,7 +7,7 @@ import java.util.Set;
 /**
  * Remembers when the broker last had no room for a connection's send. A delivery that the
  * connection held at that time is <em>excused</em>: the refusal may be why it fails, so the failure
- * is not counted. Nothing is stored. See {@code docs/decisions/0041-jms-policies.md}.
+ * is not counted. Nothing is stored. See {@code docs/design/jms.md#policies-and-redelivery}.
  */
 final class RecentRefusals {
     /** Stands for the disk, whose refusals excuse the deliveries of every subscription. */

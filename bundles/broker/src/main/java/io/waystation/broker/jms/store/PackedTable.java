@@ -10,9 +10,10 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /**
- * Stores numbered items many to a row, which is called a <em>pack</em> (decision 0127). Items are
- * appended in ascending order, and removed in any. A pack is written once per log entry however
- * many of its items change, and is deleted with its last item.
+ * Stores numbered items many to a row, which is called a <em>pack</em>
+ * (docs/design/jms.md#runs-and-ranges). Items are appended in ascending order, and removed in any.
+ * A pack is written once per log entry however many of its items change, and is deleted with its
+ * last item.
  *
  * <p>A pack's key ends with the number of the last item that was appended to it, so a scan from any
  * number starts at the pack that may have it. Call {@link Packs#save} before such a scan.

@@ -32,8 +32,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /**
- * Keeps the filter of each consumer group, and reports its changes (decision 0118). Each request
- * names its own filter, so a single mistyped one could skip the group's whole backlog. Thread-safe.
+ * Keeps the filter of each consumer group, and reports its changes
+ * (docs/design/clients.md#consumer-groups). Each request names its own filter, so a single mistyped
+ * one could skip the group's whole backlog. Thread-safe.
  */
 public final class FilterChanges {
     private static final String ALARM = "FILTER_CHANGED";

@@ -216,7 +216,8 @@ public final class RequestForwarder implements AutoCloseable {
 
     /**
      * Returns whether the pulls of clients before 5.0 fail now. They repeat a failed pull after 3
-     * s, but wait 30 s for one whose connection a load balancer has closed (decision 0115).
+     * s, but wait 30 s for one whose connection a load balancer has closed
+     * (docs/design/clients.md#floating-addresses-and-load-balancers).
      */
     public boolean refusesOldPulls() {
         return locator.isBeingCutOff();

@@ -1,6 +1,6 @@
 /**
  * Forwards the requests of clients with a stale route to the group's master. RocketMQ's clients
- * refresh their routes only every 30 seconds. Decision 0078 gives the reasons for the design.
+ * refresh their routes only every 30 seconds. The reasons are in docs/design/clients.md#forwarding.
  */
 @NullMarked
 package io.waystation.broker.remoting.forward;

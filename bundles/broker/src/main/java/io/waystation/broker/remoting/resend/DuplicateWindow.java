@@ -28,8 +28,9 @@ import java.util.concurrent.atomic.AtomicLongArray;
 /**
  * Finds the messages of a send that a topic has stored within its duplicate window, or within
  * {@link Deduplication#OWN_KEY_SECONDS} if it has none. The key index is the record of what was
- * stored, so the window survives failovers and restarts; see decision 0117. An instance serves one
- * mastership. Thread-safe; may read the disk.
+ * stored, so the window survives failovers and restarts; see
+ * docs/design/clients.md#duplicate-window. An instance serves one mastership. Thread-safe; may read
+ * the disk.
  */
 final class DuplicateWindow {
     /** No lookup key has a space, so none can be taken for a deduplication key. */

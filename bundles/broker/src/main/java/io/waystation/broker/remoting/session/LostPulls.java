@@ -24,7 +24,7 @@ import java.util.function.BooleanSupplier;
  *
  * <p>The protocol cannot cancel a pull. So such a consumer is told once for each of its topics that
  * it is no member of its group. It then releases its queues, and takes them again at the next
- * rebalance (decision 0115). Thread-safe.
+ * rebalance (docs/design/clients.md#floating-addresses-and-load-balancers). Thread-safe.
  */
 final class LostPulls {
     /** An idle consumer commits its offsets every 5 s, and so connects at least twice. */

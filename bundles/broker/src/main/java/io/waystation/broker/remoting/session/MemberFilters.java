@@ -18,7 +18,8 @@ import java.util.stream.Collectors;
 
 /**
  * The filters with which the members of a consumer group read a topic, if they differ. The members
- * share their offsets, so what one of them skips is gone for all (decision 0118). Immutable.
+ * share their offsets, so what one of them skips is gone for all
+ * (docs/design/clients.md#consumer-groups). Immutable.
  */
 public final class MemberFilters {
     /** Stands for members that have the same filter, or offsets of their own. */

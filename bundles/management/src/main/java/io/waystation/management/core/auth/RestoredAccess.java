@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Keeps a restore from admitting anyone whom the cluster refuses now (docs/decisions/0093).
- * Stateless.
+ * Keeps a restore from admitting anyone whom the cluster refuses now
+ * (docs/design/backup.md#restore). Stateless.
  */
 public final class RestoredAccess {
     /** A security setting's strictest value, and the prefix of the documents that stay with it. */

@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** The features of the optional plugins that run on this node (decision 0101). Thread-safe. */
+/**
+ * The features of the optional plugins that run on this node
+ * (docs/design/plugins.md#optional-plugins). Thread-safe.
+ */
 public final class PluginFeatures {
     private record Running(String plugin, ManagementFeature feature, NodeServices scope) {}
 

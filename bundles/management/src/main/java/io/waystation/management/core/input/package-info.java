@@ -1,4 +1,4 @@
-/** The memory budget for HTTP input (decision 0075). */
+/** The memory budget for HTTP input (docs/design/security.md#http-input). */
 @org.osgi.annotation.bundle.Export
 @org.osgi.annotation.versioning.Version("0.1.0")
 @NullMarked

@@ -1,4 +1,7 @@
-/** Merges the settings of two sites by key, without I/O. See decision 0071. */
+/**
+ * Merges the settings of two sites by key, without I/O. See
+ * docs/design/sites.md#merging-users-and-settings.
+ */
 @NullMarked
 package io.waystation.management.core.merge;
 

@@ -1,4 +1,7 @@
-/** Describes the load balancer that gives clients stable addresses (decision 0115). */
+/**
+ * Describes the load balancer that gives clients stable addresses
+ * (docs/design/clients.md#floating-addresses-and-load-balancers).
+ */
 @Export
 @Version("0.1.0")
 @NullMarked

@@ -1,6 +1,6 @@
 /**
  * The export and application of topics, groups, JMS objects, quotas and permissions as one YAML
- * file (decision 0075).
+ * file (docs/design/management.md#actions-and-the-api).
  */
 @org.osgi.annotation.bundle.Export
 @org.osgi.annotation.versioning.Version("0.1.0")

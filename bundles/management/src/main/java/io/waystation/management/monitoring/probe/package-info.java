@@ -1,4 +1,7 @@
-/** Probes the broker groups through their client ports, and records outages (decision 0079). */
+/**
+ * Probes the broker groups through their client ports, and records outages
+ * (docs/design/management.md#probes).
+ */
 @Export
 @Version("0.1.0")
 @NullMarked

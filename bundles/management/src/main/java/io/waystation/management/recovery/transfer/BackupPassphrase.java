@@ -10,7 +10,10 @@ import io.waystation.spi.store.BackupSettings;
 
 import java.util.Optional;
 
-/** Chooses the passphrase of a backup for which none is given (docs/decisions/0040). Stateless. */
+/**
+ * Chooses the passphrase of a backup for which none is given (docs/design/backup.md#encryption).
+ * Stateless.
+ */
 public final class BackupPassphrase {
     private static final int CHARS_MIN = 12;
 

@@ -18,9 +18,9 @@ import java.util.function.Consumer;
 
 /**
  * Carries the definitions of the plugin {@code migration-jms} to the other site and through backups
- * (decision 0114). Each remote broker and each bridge is an item, and keeps the fields that only
- * the plugin knows. Methods throw a {@code ManagementException} for a malformed document.
- * Stateless.
+ * (docs/design/plugins.md#backups-and-the-other-site). Each remote broker and each bridge is an
+ * item, and keeps the fields that only the plugin knows. Methods throw a {@code
+ * ManagementException} for a malformed document. Stateless.
  */
 public final class BridgeSection implements MirroredSection, MergeRules {
     static final BridgeSection INSTANCE = new BridgeSection();

@@ -22,8 +22,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Synchronizes users and settings between the two sites of a disaster-recovery link, as decision
- * 0071 describes. Thread-safe; blocks.
+ * Synchronizes users and settings between the two sites of a disaster-recovery link, as
+ * docs/design/sites.md#merging-users-and-settings describes. Thread-safe; blocks.
  */
 public final class SiteSettings implements SharedSettings {
     /**

@@ -17,7 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Rotates the cluster secret, the secrets key, or both (docs/decisions/0100). */
+/** Rotates the cluster secret, the secrets key, or both (docs/design/security.md#rotation). */
 record RotationJob(
         NodeTransport transport, NodeCalls calls, NodeSecrets secrets, KeyValueCache store)
         implements Job {

@@ -1,4 +1,7 @@
-/** Forwards the audit logs to a syslog receiver (docs/decisions/0063). */
+/**
+ * Forwards the audit logs to a syslog receiver
+ * (docs/design/management.md#syslog-and-notifications).
+ */
 @org.osgi.annotation.bundle.Export
 @org.osgi.annotation.versioning.Version("0.1.0")
 @NullMarked

@@ -7,7 +7,9 @@ import io.waystation.spi.settings.ValueType.Whole;
 
 import java.util.List;
 
-/** The settings for clients outside the nodes' network (decision 0107). */
+/**
+ * The settings for clients outside the nodes' network (docs/design/cluster.md#external-addresses).
+ */
 final class ExternalSettings {
     static final List<Setting> ALL =
             List.of(

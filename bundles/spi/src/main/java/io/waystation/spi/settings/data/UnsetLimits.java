@@ -6,7 +6,8 @@ import java.util.Map;
  * Converts the limits that have no value by default. Stateless.
  *
  * <p>Logs and the reports between nodes record such a limit as its former default, with the origin
- * {@code default}. Releases up to 1.2.0 wrote the same, and can read only a number (decision 0016).
+ * {@code default}. Releases up to 1.2.0 wrote the same, and can read only a number
+ * (docs/design/formats.md#reading-older-data).
  */
 public final class UnsetLimits {
     private static final Map<String, String> RECORDED =

@@ -12,7 +12,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The shipped plugins that run only after an administrator has installed them (decision 0101). */
+/**
+ * The shipped plugins that run only after an administrator has installed them
+ * (docs/design/plugins.md#optional-plugins).
+ */
 public enum OptionalPlugin {
     MIGRATION_ROCKETMQ("migration-rocketmq", "/migration", DocumentType.MIGRATION),
     MIGRATION_JMS("migration-jms", "/bridge", DocumentType.BRIDGES),

@@ -4,7 +4,8 @@
  * <p>The shared key-value store holds the {@link
  * io.waystation.management.cluster.plugin.rollout.Rollout} and the list of installed plugins; the
  * jars travel between the nodes. No node coordinates: each takes its own turn and records the
- * result, and any node can end the turn of one that is lost. Decision 0051 gives the reasons.
+ * result, and any node can end the turn of one that is lost. The reasons are in
+ * docs/design/plugins.md#installation-in-a-cluster.
  */
 @org.osgi.annotation.bundle.Export
 @org.osgi.annotation.versioning.Version("0.1.0")

@@ -21,9 +21,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Keeps the backups that one reader uses from being deleted, until it is closed (decision 0040). A
- * hold is an empty object {@code RUN.reader.EXPIRY.ID} beside the backup's manifest, so it reaches
- * every node and cluster that uses the target. Thread-safe; methods block.
+ * Keeps the backups that one reader uses from being deleted, until it is closed
+ * (docs/design/backup.md#cluster-backups). A hold is an empty object {@code RUN.reader.EXPIRY.ID}
+ * beside the backup's manifest, so it reaches every node and cluster that uses the target.
+ * Thread-safe; methods block.
  */
 public final class BackupHolds implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(BackupHolds.class);
