@@ -172,7 +172,10 @@ class RecoveringClientsTest {
             for (Object left :
                     Collections.list(
                             (Enumeration<?>) sender.createBrowser(queue).getEnumeration())) {
-                owed.remove(numberOf((Message) left));
+                // The client returns null for a message that expires while it is enumerated.
+                if (left instanceof Message message) {
+                    owed.remove(numberOf(message));
+                }
             }
         }
 
