@@ -193,7 +193,15 @@ final class SettingsTransferTest {
                 .addTo(etc, "");
 
         BackupSettings saved = BackupSettings.read(etc.resolve(BackupSettings.IN_BACKUP), "");
-        assertEquals(Map.of("omitted.LDAP", "true", "omitted.MAIL", "true"), saved.values());
+        assertEquals(
+                Map.of(
+                        "omitted.LDAP",
+                        "true",
+                        "omitted.MAIL",
+                        "true",
+                        "setting.GRPC_NAMESPACES",
+                        "separate"),
+                saved.values());
         saved.write(b.data.resolve(BackupSettings.PENDING), "");
         new SettingsBackup(b.store, Optional.empty(), _ -> ClusterState.NONE, b.data, "")
                 .importPending(Optional.empty());
@@ -269,7 +277,9 @@ final class SettingsTransferTest {
         BackupSettings.read(file, "口令 one").write(pending, "");
         new SettingsBackup(b.store, Optional.empty(), _ -> ClusterState.NONE, b.data, "")
                 .importPending(Optional.empty());
-        assertEquals(Map.of("account.ann", ADMIN), b.store.current().values());
+        assertEquals(
+                Map.of("account.ann", ADMIN, "setting.GRPC_NAMESPACES", "separate"),
+                b.store.current().values());
         assertFalse(Files.exists(pending));
     }
 
