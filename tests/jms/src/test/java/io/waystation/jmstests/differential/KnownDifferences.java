@@ -364,7 +364,12 @@ final class KnownDifferences {
      */
     private static boolean isRightCount(Mismatch mismatch) {
         List<Event> history = mismatch.history();
-        long retries = history.stream().filter(Event::isRetry).count();
+        // Qpid JMS recovers a session without telling the broker.
+        boolean isAmqp = mismatch.program().protocol == AMQP;
+        long retries =
+                history.stream()
+                        .filter(event -> event.isRetry() && !(isAmqp && event == Event.RECOVERED))
+                        .count();
         long least = 1 + Math.max(retries, Math.min(1, history.size()));
         return mismatch.ours().matches("[0-9]+")
                 && Long.parseLong(mismatch.ours()) >= least

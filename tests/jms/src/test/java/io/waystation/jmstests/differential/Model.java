@@ -127,6 +127,12 @@ final class Model {
         return clients.stream().flatMap(client -> client.consumers.stream());
     }
 
+    /** Returns whether an open consumer is offered what is sent to an address. */
+    boolean isConsumed(String address) {
+        List<String> parts = List.of(address.split(",", -1));
+        return consumers().flatMap(each -> each.store().sources.stream()).anyMatch(parts::contains);
+    }
+
     void publish(Step.Send message) {
         for (String address : message.address().split(",", -1)) {
             for (Store store : stores) {

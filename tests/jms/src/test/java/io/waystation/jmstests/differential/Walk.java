@@ -141,7 +141,13 @@ final class Walk {
             program.send(client.name, "/queue/READ." + program.name, Body.TEXT, fields);
             return;
         }
-        Step.Send send = program.send(client.name, choose.of(targets), choose.body(), fields);
+        String target = choose.of(targets);
+        Body body = choose.body();
+        if (kind == 0 && model.isConsumed(target)) {
+            // A race would decide whether Classic dispatches it, and its client can then hang.
+            return;
+        }
+        Step.Send send = program.send(client.name, target, body, fields);
         if (kind >= 2 && client.mode == Mode.TRANSACTED) {
             client.uncommitted.add(send);
         } else if (kind >= 2) {
