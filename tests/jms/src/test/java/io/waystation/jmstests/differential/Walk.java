@@ -238,7 +238,9 @@ final class Walk {
                         && consumer.client().mode == Mode.TRANSACTED
                         && !Collections.disjoint(
                                 consumer.client().options, Choices.EARLY_ACKNOWLEDGEMENTS);
-        if (!isStomp && !isPartlyAcknowledged) {
+        // In a client that sorts, the end of a browse can overtake messages of a low priority.
+        boolean sorts = client.options.contains("jms.messagePrioritySupported=true");
+        if (!isStomp && !isPartlyAcknowledged && !sorts) {
             program.add(
                     new Step.Browse(client.name, queue.address, choose.of(SELECTORS).written()));
         }
@@ -317,6 +319,14 @@ final class Walk {
         if (client.consumers.stream()
                 .flatMap(consumer -> consumer.held().stream())
                 .anyMatch(copy -> copy.history.size() >= RETRIES_MAX)) {
+            return;
+        }
+        // On Classic, a waiting message can overtake one that an AMQP transaction returns.
+        if (program.protocol == Protocol.AMQP
+                && client.mode == Mode.TRANSACTED
+                && client.consumers.stream()
+                        .anyMatch(each ->
+                                !each.held().isEmpty() && each.owed().size() > client.prefetch)) {
             return;
         }
         if (client.mode == Mode.TRANSACTED) {
